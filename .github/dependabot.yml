@@ -12,15 +12,12 @@ updates:
     # The bundles also contain the dependencies of our dependencies.
     allow:
       - dependency-type: all
-    # Many major versions drop Node.js 20, so Dependabot does not propose them.
+    # A major version usually needs changes in the code.
     ignore:
       - dependency-name: "*"
         update-types: ["version-update:semver-major"]
-      # These are held back on purpose, and would make every grouped update fail.
-      - { dependency-name: vite, update-types: ["version-update:semver-minor"] }
+      # This is held back on purpose, and would make every grouped update fail.
       - { dependency-name: constructs, update-types: ["version-update:semver-minor"] }
-      - { dependency-name: "@bufbuild/protoc-gen-es", update-types: ["version-update:semver-minor"] }
-      - { dependency-name: "@vscode/vsce", update-types: ["version-update:semver-minor"] }
     # Conn3x relies on the internals of the pinned packages, so they get their own pull requests.
     groups:
       temporal:

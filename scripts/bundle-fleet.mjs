@@ -61,7 +61,7 @@ function buildWorkflow(outfile) {
     absWorkingDir,
     outfile,
     bundle: true,
-    target: "node20",
+    target: "node26",
     format: "iife",
     globalName: "__TEMPORAL__",
     banner: { js: `/* @temporalio/workflow-bundle ${JSON.stringify({ sdkVersion })} */` },

@@ -1,4 +1,4 @@
-const missing = "Conn3x's provider needs Node.js 20 or newer, and there is no node on the PATH";
+const missing = "Conn3x's provider needs Node.js 26 or newer, and there is no node on the PATH";
 
 /**
  * The first lines of the provider executable. A shell runs them to check for Node.js, and Node.js parses them as a

@@ -26,7 +26,7 @@ jobs:
 
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
 
       # The bundled libraries are development dependencies, so --omit=dev would check nothing.
       - name: Audit the lock file

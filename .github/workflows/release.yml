@@ -28,7 +28,7 @@ jobs:
       # The packages include this version of Node.js.
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
           check-latest: true
 
       - name: Compare the tag with the version, and check that the release is frozen

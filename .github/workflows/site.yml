@@ -23,7 +23,7 @@ jobs:
 
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
 
       # The tests build the site with the same version, which .ci/install names.
       - uses: mamba-org/setup-micromamba@v2

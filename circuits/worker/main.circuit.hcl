@@ -33,6 +33,14 @@ circuit "worker" {
     on_remove = "keep"
   }
 
+  # The Node.js in the archive needs this library.
+  step "libatomic" {
+    package {
+      name = "libatomic1"
+    }
+    on_remove = "keep"
+  }
+
   step "user" {
     user {
       name        = local.name

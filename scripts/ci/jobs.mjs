@@ -45,12 +45,10 @@ export function listJobs({ files, hasFixedSet, hasMatrix }) {
   const hasCasesForRoot = (file) => /getuid|findPostgres/.test(readSource(file));
   // Building the image of another profile takes minutes, so such a file only runs in its slice.
   const needsOtherImage = (file) => readSource(file).includes(".useProfile(");
-  const unitOfMatrix = hasMatrix ? findTestFiles(tiers.unit) : [];
-  const withoutHosts = new Set([...select(tiers.unit, tiers.integration), ...unitOfMatrix]);
   const jobs = [
     { name: "unit", files: select(tiers.unit), asUser: true },
     { name: "integration", files: select(tiers.integration), asUser: true },
-    { name: "cases for root", files: [...withoutHosts].filter(hasCasesForRoot) },
+    { name: "cases for root", files: select(tiers.unit, tiers.integration).filter(hasCasesForRoot) },
     { name: "engines and lab", files: select(tiers.engines, tiers.lab) },
     {
       name: "life cycles",
@@ -82,7 +80,6 @@ export function listJobs({ files, hasFixedSet, hasMatrix }) {
       titlePattern: " contract conn3x_",
       env: { CONN3X_TEST_PROFILE: profile },
     })),
-    { name: "unit on Node.js 24", files: unitOfMatrix, asUser: true },
     { name: "virtual machine", files: select(tiers.vm) },
   ];
   return jobs.filter((job) => job.files.length > 0);

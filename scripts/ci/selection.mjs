@@ -15,8 +15,7 @@ Selections can be combined.
   --fixed     Select the checks and the fixed set.
   --slice N   Select slice N. N-M selects a range, and N- continues to the last slice.
   --reworded  Select the tests that expect a phrase which the last 50 commits have removed from the product.
-  --matrix    Select the contract suite on the additional host profiles, the other tests on Debian unstable, and the
-              unit tests on Node.js 24.
+  --matrix    Select the contract suite on the additional host profiles, and the other tests on Debian unstable.
   --vm        Select the tests on the virtual machine.
   --all       Select all of the above.
   --list      Print the selected files instead of running them.

@@ -20,8 +20,6 @@ PATH=$PATH:$cache/actionlint/bin:$cache/mdbook/bin
 # With CI=true, a missing program fails its tests instead of skipping them.
 export CI=true CONN3X_TEST_RESULTS=$scratch/results CONN3X_TEST_BUNDLES=$scratch/bundles
 : >"$CONN3X_TEST_RESULTS"
-# Only the README's commands run on the machine's Node.js. Tests also put it into packages, because conda-forge's needs shared libraries.
-CONN3X_TEST_PACKAGED_NODE=$(node -p process.execPath) && export CONN3X_TEST_PACKAGED_NODE
 machine_path=$PATH
 PATH=/opt/conn3x-ci/bin:$PATH
 user=conn3x-ci

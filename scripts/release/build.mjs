@@ -2,7 +2,7 @@
  * Builds the release files described in docs/guides/install.md from `dist/`, for the platform of the running Node.js. It
  * does not publish them.
  *
- *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--vscode] [--crate-licences] [--allow-unsupported-node] [DIRECTORY]
+ *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--vscode] [--crate-licences] [DIRECTORY]
  *
  * `--runtime` builds the provider for the platforms of the given Node.js distributions instead. `--sign` signs the
  * provider's checksums with a GnuPG key. `--vscode` also packages the VS Code extension, which downloads its dependencies.
@@ -22,7 +22,7 @@ import { loadReference } from "../reference.mjs";
 import { fetchCrateLicences, listCrates } from "./crates.mjs";
 import { writeModuleRelease } from "./modules.mjs";
 import { signChecksums, writeProviderRelease } from "./provider.mjs";
-import { checkRuntimeSupport, nodeLicence, readRuntime } from "./runtime.mjs";
+import { nodeLicence, readRuntime } from "./runtime.mjs";
 import { writeExtensionRelease } from "./vscode.mjs";
 
 const root = join(import.meta.dirname, "../..");
@@ -51,17 +51,11 @@ try {
       sign: { type: "string" },
       vscode: { type: "boolean" },
       "crate-licences": { type: "boolean" },
-      "allow-unsupported-node": { type: "boolean" },
     },
     allowPositionals: true,
   });
   target = resolveArgument(positionals[0] ?? join(root, "release"));
   const runtimes = values.runtime?.map((path) => readRuntime(resolveArgument(path))) ?? [readRuntime()];
-  if (!values["allow-unsupported-node"]) {
-    // The archive of the command always includes the running Node.js.
-    checkRuntimeSupport();
-    for (const path of values.runtime ?? []) checkRuntimeSupport(resolveArgument(path));
-  }
   await providerForRegistries(runtimes, values.sign);
   const tarball = npmTarball();
   const archive = archiveWithNode(tarball);

@@ -17,7 +17,7 @@ const headers = {
  * Reads a Node.js binary and its licence. The platform comes from the binary's header, so a package cannot be mislabelled.
  *
  * @param {string} [directory] an extracted archive from nodejs.org. The default is the running Node.js.
- * @throws if the distribution is incomplete, depends on a shared `libnode`, or is for an unsupported platform
+ * @throws if the distribution is incomplete, depends on a shared `libnode`, is too old, or is for an unsupported platform
  */
 export function readRuntime(directory) {
   const [program, licence] =
@@ -28,24 +28,10 @@ export function readRuntime(directory) {
     throw new Error(
       `Unsupported runtime: ${program} is not an executable for one of ${Object.keys(headers).join(", ")}.`,
     );
-  return { platform, version: readVersion(directory), binary, licence: readFileSync(licence) };
-}
-
-/** The oldest major version that receives security updates, until 2027-04-30 (github.com/nodejs/Release). */
-const oldestSupportedVersion = 22;
-
-/**
- * Checks that a Node.js release is still supported.
- *
- * @param {string} [directory] an extracted archive from nodejs.org. The default is the running Node.js.
- * @throws if the release is too old
- */
-export function checkRuntimeSupport(directory) {
   const version = readVersion(directory);
-  if (Number.parseInt(version, 10) < oldestSupportedVersion)
-    throw new Error(
-      `Unsupported runtime: ${directory ?? process.execPath} is Node.js ${version}, which no longer receives security updates. Use Node.js ${oldestSupportedVersion} or later, or pass --allow-unsupported-node for a test build.`,
-    );
+  if (Number.parseInt(version, 10) < 26)
+    throw new Error(`Unsupported runtime: ${program} is Node.js ${version}. Use Node.js 26 or later.`);
+  return { platform, version, binary, licence: readFileSync(licence) };
 }
 
 function readVersion(directory) {

@@ -83,13 +83,7 @@ export const isHostsLocalName = (name: string): boolean => /^conn3x_(.+_)?hosts$
 
 /** The types of blocks whose names become part of a resource name. An `action` belongs to a `maintenance` block. */
 export type NamedBlockType =
-  | "circuit"
-  | "procedure"
-  | "step"
-  | "handler"
-  | "module"
-  | "maintenance"
-  | "action";
+  "circuit" | "procedure" | "step" | "handler" | "module" | "maintenance" | "action";
 
 /**
  * Validates the name of a circuit, step, handler or module. Returns an error, or undefined if the name is valid.

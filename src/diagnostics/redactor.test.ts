@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import { quote } from "../host/shell/script.ts";
 import { clearSecretRegistry, registerSecrets } from "../values/secrets/secret-registry.ts";
@@ -37,8 +37,8 @@ describe("conceal", () => {
     expect(conceal(`?q=${encodeURIComponent('a"b\\c d')}`)).toBe("?q=(secret)");
   });
 
-  test("masks any secret that is shell-quoted once or twice", () => {
-    fc.assert(
+  test("masks any secret that is shell-quoted once or twice", async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 4, maxLength: 12 }), (secret) => {
         fc.pre(!secret.includes("\0") && !"'(secret)'".includes(secret) && !/^[')(]*$/.test(secret));
         const { conceal } = redactorWith(secret);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { measureCpuSeconds } from "../../test/support/timing.ts";
 import { createStringMasker } from "./string-masker.ts";
@@ -40,9 +40,9 @@ describe("masking", () => {
   });
 
   // The expected result comes from a naive search that marks every character of every occurrence.
-  test("masks exactly the occurrences of arbitrary strings", () => {
+  test("masks exactly the occurrences of arbitrary strings", async () => {
     const word = fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { maxLength: 8 }), fc.array(word, { maxLength: 6 }), (texts, parts) => {
         const text = [...texts.slice(0, 3), ...parts].join("");
         const left = new Set<number>();

@@ -161,13 +161,7 @@ export interface PlannedChange {
  * - `finally`: it runs even if a step fails.
  */
 export type ProcedureCondition =
-  | "always"
-  | "when"
-  | "outdated"
-  | "notified"
-  | "before_change"
-  | "on_error"
-  | "finally";
+  "always" | "when" | "outdated" | "notified" | "before_change" | "on_error" | "finally";
 
 export interface OutputChange {
   readonly name: string;

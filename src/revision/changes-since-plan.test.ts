@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { type BlockSchema, string, stringList } from "../values/schema/schema.ts";
@@ -53,8 +53,8 @@ const object = (
 
 const letter = fc.constantFrom("x", "y", "z");
 
-test("P5: reports changes only if a value matches neither the prior nor the planned object", () => {
-  fc.assert(
+test("P5: reports changes only if a value matches neither the prior nor the planned object", async () => {
+  await fc.assert(
     fc.property(letter, letter, letter, letter, letter, letter, (m0, o0, m1, o1, m2, o2) => {
       const found = findChangesSincePlan(schema, {
         prior: object(m0, o0),
@@ -76,8 +76,8 @@ test("P5: accepts a missing object for a deletion but not for an update, and rej
   expect(findChangesSincePlan(schema, { prior, planned: other, now: undefined })).toEqual([]);
 });
 
-test("D5: allows externally managed settings to change at any time", () => {
-  fc.assert(
+test("D5: allows externally managed settings to change at any time", async () => {
+  await fc.assert(
     fc.property(letter, letter, letter, (before, owned, wanted) => {
       const block = ignoring("mode");
       const found = findChangesSincePlan(schema, {

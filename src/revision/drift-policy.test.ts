@@ -1,5 +1,5 @@
 /** Property tests for the drift rules (rules D1 to D6), with arbitrary drift, edits and `drift` blocks. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../resources/index.ts";
 import { getFields } from "../values/nested-values.ts";
@@ -80,8 +80,8 @@ function runDecide(
 const differing = (a: Settings, b: Settings) => names.filter((name) => a[name] !== b[name]);
 
 describe("drift policy", () => {
-  test("D1: reverts drift by default and with mode = enabled", () => {
-    fc.assert(
+  test("D1: reverts drift by default and with mode = enabled", async () => {
+    await fc.assert(
       fc.property(settings, settings, fc.boolean(), (config, observed, hasBlock) => {
         const block = hasBlock ? { mode: "enabled", ignore: null } : null;
         const found = runDecide(config, observed, config, block);
@@ -92,8 +92,8 @@ describe("drift policy", () => {
     );
   });
 
-  test("D1: reports drift without reverting it with mode = warn, and still applies edits", () => {
-    fc.assert(
+  test("D1: reports drift without reverting it with mode = warn, and still applies edits", async () => {
+    await fc.assert(
       fc.property(settings, settings, settings, (config, observed, applied) => {
         const found = runDecide(config, observed, applied, { mode: "warn", ignore: null });
         const edited = differing(config, applied);
@@ -108,8 +108,8 @@ describe("drift policy", () => {
     );
   });
 
-  test("D2: uses the configured values of ignored settings when the object is created", () => {
-    fc.assert(
+  test("D2: uses the configured values of ignored settings when the object is created", async () => {
+    await fc.assert(
       fc.property(settings, ignored, (config, ignore) => {
         const none = nullValue(schemaType(schema));
         const configured = object({
@@ -126,8 +126,8 @@ describe("drift policy", () => {
     );
   });
 
-  test("D2, D6: plans no update and keeps the revision if only ignored settings have drifted", () => {
-    fc.assert(
+  test("D2, D6: plans no update and keeps the revision if only ignored settings have drifted", async () => {
+    await fc.assert(
       fc.property(settings, settings, ignored, (config, other, ignore) => {
         const observed = { ...config, ...Object.fromEntries(ignore.map((name) => [name, other[name]])) };
         const found = runDecide(config, observed, config, { mode: null, ignore });
@@ -136,8 +136,8 @@ describe("drift policy", () => {
     );
   });
 
-  test("D3: keeps the observed values of ignored settings when another setting is updated", () => {
-    fc.assert(
+  test("D3: keeps the observed values of ignored settings when another setting is updated", async () => {
+    await fc.assert(
       fc.property(settings, settings, settings, ignored, (config, observed, applied, ignore) => {
         const found = runDecide(config, observed, applied, { mode: null, ignore });
         for (const name of names)

@@ -2,7 +2,7 @@
  * Property tests for the rules that keep or renew a revision (rules C2 to C4, C9, C11, C13). The expected results are
  * computed independently from plain objects.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromPlain, type PlainObject, toPlain } from "../values/plain-data.ts";
 import {
@@ -123,8 +123,8 @@ const effect = (
   ]);
 
 describe("a step's revision", () => {
-  test("C2, C3, C4: is kept if and only if no setting that affects the host differs", () => {
-    fc.assert(
+  test("C2, C3, C4: is kept if and only if no setting that affects the host differs", async () => {
+    await fc.assert(
       fc.property(configured, configured, word, (before, now, found) => {
         const prior = applied(before, found);
         const mode = now.mode ?? prior.mode;
@@ -135,8 +135,8 @@ describe("a step's revision", () => {
     );
   });
 
-  test("C3: is kept by an update to settings that do not affect the host", () => {
-    fc.assert(
+  test("C3: is kept by an update to settings that do not affect the host", async () => {
+    await fc.assert(
       fc.property(
         configured,
         word,
@@ -155,8 +155,8 @@ describe("a step's revision", () => {
     );
   });
 
-  test("C11, X9: becomes unknown when drift is reverted, which is not reported as an edit", () => {
-    fc.assert(
+  test("C11, X9: becomes unknown when drift is reverted, which is not reported as an edit", async () => {
+    await fc.assert(
       fc.property(configured, word, orNull(word), word, (config, found, content, mode) => {
         const last = applied({ ...config, mode: config.mode ?? found }, found);
         const prior = { ...last, content, mode, hash: `hash of ${content}` };
@@ -173,8 +173,8 @@ describe("a step's revision", () => {
     );
   });
 
-  test("becomes unknown for an unapplied edit even if the host already has the new value", () => {
-    fc.assert(
+  test("becomes unknown for an unapplied edit even if the host already has the new value", async () => {
+    await fc.assert(
       fc.property(configured, configured, word, (before, now, found) => {
         const last = applied(before, found);
         const prior = { ...applied(now, found), mode: now.mode ?? last.mode! };
@@ -185,9 +185,9 @@ describe("a step's revision", () => {
     );
   });
 
-  test("X8: comes with a reason if and only if a change is planned", () => {
+  test("X8: comes with a reason if and only if a change is planned", async () => {
     const input = fc.constantFrom("content", "mode", "triggers", "nothing");
-    fc.assert(
+    await fc.assert(
       fc.property(configured, configured, configured, word, input, (before, now, seen, found, unknown) => {
         const last = applied(before, found);
         const prior = { ...applied({ ...before, content: seen.content, mode: seen.mode }, found) };
@@ -200,8 +200,8 @@ describe("a step's revision", () => {
     );
   });
 
-  test("C13, X2: becomes unknown if an input is unknown", () => {
-    fc.assert(
+  test("C13, X2: becomes unknown if an input is unknown", async () => {
+    await fc.assert(
       fc.property(configured, word, fc.constantFrom("content", "triggers"), (config, found, name) => {
         const prior = applied(config, found);
         const { action, isKept } = runDecide(
@@ -214,8 +214,8 @@ describe("a step's revision", () => {
     );
   });
 
-  test("C2: is unknown while there is no prior object", () => {
-    fc.assert(
+  test("C2: is unknown while there is no prior object", async () => {
+    await fc.assert(
       fc.property(configured, (config) => {
         const { planned } = decide(step, {
           config: object(toPlainConfig(config)),
@@ -227,8 +227,8 @@ describe("a step's revision", () => {
     );
   });
 
-  test("X10: is planned together with the observed value of an unset computed setting", () => {
-    fc.assert(
+  test("X10: is planned together with the observed value of an unset computed setting", async () => {
+    await fc.assert(
       fc.property(configured, word, word, (config, found, changed) => {
         const last = applied({ ...config, mode: null }, found);
         const prior = { ...last, mode: changed };
@@ -265,8 +265,8 @@ describe("an action's revision", () => {
   };
   const settings = fc.record({ name: word, action: word, triggers: fc.array(word, { maxLength: 2 }) });
 
-  test("C9: is renewed by a replacement if the triggers change, and kept by any other update", () => {
-    fc.assert(
+  test("C9: is renewed by a replacement if the triggers change, and kept by any other update", async () => {
+    await fc.assert(
       fc.property(settings, settings, (before, now) => {
         const of = (plain: PlainObject) =>
           fromPlain({ ssh: null, revision: null, ...plain }, schemaType(handler));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { getFields } from "../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../values/plain-data.ts";
@@ -36,8 +36,8 @@ describe("touchesHost", () => {
   const object: fc.Arbitrary<PlainObject> = fc.record(Object.fromEntries(names.map((name) => [name, word])));
   const fields = (plain: PlainObject) => getFields(fromPlain(plain, schemaType(schema)))!;
 
-  test("C2, C3, C4: compares configured and computed attributes, except those that do not affect the host", () => {
-    fc.assert(
+  test("C2, C3, C4: compares configured and computed attributes, except those that do not affect the host", async () => {
+    await fc.assert(
       fc.property(object, object, (before, after) => {
         const differs = before.set !== after.set || before.found !== after.found;
         expect(touchesHost(schema, fields(before), fields(after))).toBe(differs);
@@ -55,8 +55,8 @@ const objects = fc.record({
   revision: fc.option(knownStrings, { nil: undefined }),
 });
 
-test("C5: generates a revision only if the planned revision is unknown, and changes no other attribute", () => {
-  fc.assert(
+test("C5: generates a revision only if the planned revision is unknown, and changes no other attribute", async () => {
+  await fc.assert(
     fc.property(objects, ({ others, revision }) => {
       const entries = Object.entries(others);
       const planned = revision ?? unknownValue(stringType);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   formatAddress,
@@ -44,8 +44,8 @@ describe("an address", () => {
     expect(parseAddress(text)).toBeUndefined();
   });
 
-  test("is unchanged after formatting and parsing", () => {
-    fc.assert(
+  test("is unchanged after formatting and parsing", async () => {
+    await fc.assert(
       fc.property(anyAddress, (address) => {
         expect(parseAddress(formatAddress(address))).toEqual(address);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "./big-float.ts";
 
@@ -91,8 +91,8 @@ describe("BigFloat", () => {
     expect(number("1e25").toBigInt()).toBe(10n ** 25n);
   });
 
-  it("adds and multiplies as exact integers do", () => {
-    fc.assert(
+  it("adds and multiplies as exact integers do", async () => {
+    await fc.assert(
       fc.property(
         fc.bigInt({ min: -(2n ** 200n), max: 2n ** 200n }),
         fc.bigInt({ min: -(2n ** 200n), max: 2n ** 200n }),
@@ -113,9 +113,9 @@ describe("BigFloat", () => {
     );
   });
 
-  it("rounds at 53 bits as doubles do", () => {
+  it("rounds at 53 bits as doubles do", async () => {
     const finite = fc.double({ noNaN: true, noDefaultInfinity: true, min: -1e100, max: 1e100 });
-    fc.assert(
+    await fc.assert(
       fc.property(finite, finite, (a, b) => {
         const [x, y] = [BigFloat.of(a, 53), BigFloat.of(b, 53)];
         expect(x.add(y).toNumber() + 0).toBe(a + b + 0);
@@ -124,8 +124,8 @@ describe("BigFloat", () => {
     );
   });
 
-  it("preserves the value when printed and parsed again", () => {
-    fc.assert(
+  it("preserves the value when printed and parsed again", async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (a) => {
         expect(Number(BigFloat.of(a).toString())).toBe(a + 0);
         const third = BigFloat.of(a, 512).div(number("3"));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { CompactEntries, mapEntries, withEntry } from "./compact-entries.ts";
 import { stringValue, type Value } from "./value.ts";
@@ -17,16 +17,16 @@ function observe(entries: Entries, name: string) {
   return [entries.size, entries.get(name), entries.has(name), visited, lists];
 }
 
-test("behaves like a Map with the same entries", () => {
-  fc.assert(
+test("behaves like a Map with the same entries", async () => {
+  await fc.assert(
     fc.property(anyMap, anyName, (map, name) => {
       expect(observe(CompactEntries.from(map), name)).toEqual(observe(map, name));
     }),
   );
 });
 
-test("replaces or adds an entry as Map.set does, without changing the original", () => {
-  fc.assert(
+test("replaces or adds an entry as Map.set does, without changing the original", async () => {
+  await fc.assert(
     fc.property(anyMap, anyName, anyValue, (map, name, value) => {
       const compact = CompactEntries.from(map);
       expect([...withEntry(compact, name, value)]).toEqual([...new Map(map).set(name, value)]);
@@ -35,8 +35,8 @@ test("replaces or adds an entry as Map.set does, without changing the original",
   );
 });
 
-test("copies the entries only if a value changes", () => {
-  fc.assert(
+test("copies the entries only if a value changes", async () => {
+  await fc.assert(
     fc.property(anyMap, anyName, anyValue, fc.boolean(), (map, name, value, isCompact) => {
       const entries = isCompact ? CompactEntries.from(map) : map;
       const mapped = mapEntries(entries, (old, key) => (key === name ? value : old));

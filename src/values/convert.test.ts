@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "./big-float.ts";
 import { convert } from "./convert.ts";
@@ -175,8 +175,8 @@ describe("conversion", () => {
     fc.dictionary(fc.constantFrom("a", "b", "c"), primitive).map(objectValue),
   );
 
-  it("is idempotent", () => {
-    fc.assert(
+  it("is idempotent", async () => {
+    await fc.assert(
       fc.property(value, type, (given, wanted) => {
         const once = convert(given, wanted);
         if ("error" in once) return;

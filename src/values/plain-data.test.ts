@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "./big-float.ts";
 import { fromPlain, type Plain, toPlain } from "./plain-data.ts";
@@ -68,7 +68,7 @@ describe("fromPlain", () => {
     expect(value.type).toEqual(objectOf({ a: tupleOf([numberType, stringType, dynamicType]) }));
   });
 
-  it("is the inverse of toPlain", () => {
+  it("is the inverse of toPlain", async () => {
     const type = objectOf({
       list: listOf(numberType),
       set: setOf(boolType),
@@ -89,7 +89,7 @@ describe("fromPlain", () => {
       ),
       free: fc.oneof(fc.integer(), fc.boolean(), fc.array(fc.integer())),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(plain, (data) => {
         expect(toPlain(fromPlain(data, type))).toEqual(data);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareText, createMembershipTest, distinctValues, sortedEntries, sortedSet } from "./set-order.ts";
 import { listOf, numberType, objectOf, stringType } from "./type.ts";
@@ -74,9 +74,9 @@ describe("sets", () => {
       objectValue({ a: numberValue(a), b: b === null ? nullValue(stringType) : stringValue(b) }),
     );
 
-  it("do not depend on the order of the input elements", () => {
-    fc.assert(
-      fc.property(fc.array(element), fc.infiniteStream(fc.nat()), (elements, numbers) => {
+  it("do not depend on the order of the input elements", async () => {
+    await fc.assert(
+      fc.property(fc.array(element), fc.iterator(fc.nat(), { minLength: Infinity }), (elements, numbers) => {
         const shuffled = elements
           .map((value) => ({ value, at: numbers.next().value as number }))
           .sort((a, b) => a.at - b.at)

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyAddress, anyIdentifier, fileAddress } from "./testing/addresses.ts";
 import { formatUrn, type InstanceUrn, parseUrn } from "./urn.ts";
@@ -63,16 +63,16 @@ describe("U7: a URN", () => {
     expect(parseUrn(text)).toBeUndefined();
   });
 
-  test("is unchanged after formatting and parsing, for any namespace and address", () => {
-    fc.assert(
+  test("is unchanged after formatting and parsing, for any namespace and address", async () => {
+    await fc.assert(
       fc.property(anyName, (name) => {
         expect(parseUrn(formatUrn(name))).toEqual(name);
       }),
     );
   });
 
-  test("differs between different instances", () => {
-    fc.assert(
+  test("differs between different instances", async () => {
+    await fc.assert(
       fc.property(anyName, anyName, (a, b) => {
         fc.pre(JSON.stringify(a) !== JSON.stringify(b));
         expect(formatUrn(a)).not.toBe(formatUrn(b));
@@ -80,13 +80,13 @@ describe("U7: a URN", () => {
     );
   });
 
-  test("is only parsed from its canonical form", () => {
+  test("is only parsed from its canonical form", async () => {
     const almost = fc
       .array(fc.constantFrom("::", ":", "@", ",", "/", "%", "%3A", "%3a", ".", "a", "0", "é"), {
         maxLength: 12,
       })
       .map((parts) => `urn:conn3x:${parts.join("")}`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(almost, fc.string()), (text) => {
         const name = parseUrn(text);
         if (name !== undefined) expect(formatUrn(name)).toBe(text);

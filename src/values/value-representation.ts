@@ -42,13 +42,7 @@ export type ValueMark = "sensitive" | "ephemeral";
 
 /** The raw data of a {@link Value}, without type or sensitivity information. */
 export type ValuePayload =
-  | null
-  | Unknown
-  | string
-  | boolean
-  | BigFloat
-  | readonly Value[]
-  | ReadonlyMap<string, Value>;
+  null | Unknown | string | boolean | BigFloat | readonly Value[] | ReadonlyMap<string, Value>;
 
 /** A typed HCL value, which may be null, unknown, sensitive or ephemeral. */
 export interface Value {

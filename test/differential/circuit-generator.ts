@@ -2,7 +2,7 @@
  * @module Generates random valid circuits. They cover every form of every block and argument, and use unusual but legal
  * names.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const circuitNames = ["web", "a", "w-1", "_x", "für", "for", "null", "step", "host", "Ω", "a_b", "each"];
 

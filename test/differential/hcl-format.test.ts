@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatText } from "../../src/lang/hcl/format/format.ts";
 import { printBody } from "../../src/lang/hcl/print/print.ts";
@@ -33,7 +33,7 @@ const misformattedSources = fc
       bodies.filter((body) => !losesLabels(body)),
       { minLength: 5, maxLength: 8 },
     ),
-    fc.infiniteStream(fc.nat(5)),
+    fc.iterator(fc.nat(5), { minLength: Infinity }),
   )
   .map(([trees, choices]) => {
     const next = (): number => choices.next().value as number;
@@ -76,8 +76,8 @@ function formatWithEngine(texts: readonly string[]): string[] {
 
 const name = `formats generated files like ${command ?? "tofu or terraform (neither is installed)"}`;
 
-test.skipIf(command === undefined)(name, { timeout: 60_000 }, () => {
-  const texts = fc.sample(misformattedSources, 150).filter((text) => !losesKey(text));
+test.skipIf(command === undefined)(name, { timeout: 60_000 }, async () => {
+  const texts = (await fc.sample(misformattedSources, { numRuns: 150 })).filter((text) => !losesKey(text));
   const wanted = formatWithEngine(texts);
   texts.forEach((text, index) => {
     expect(formatText(text)).toBe(wanted[index]);

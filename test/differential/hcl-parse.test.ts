@@ -1,7 +1,7 @@
 /** Compares our parser with two npm builds of hashicorp/hcl, one compiled with GopherJS and one to WebAssembly. */
 import { readdirSync, readFileSync } from "node:fs";
 import { parse as parseWithWasm } from "@cdktn/hcl2json";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseToObject } from "hcl2-parser";
 import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../src/diagnostics/source.ts";

@@ -4,7 +4,7 @@
  * It generates only trees that survive a round trip. For example, there are no adjacent literals, and no attribute
  * value is a template with a single interpolation.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import type {
   Attribute,

@@ -5,10 +5,9 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { must } from "../support/lab/run.ts";
-import { packagedNode } from "../support/packaged-node.ts";
 import { findEngines } from "./engine.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -57,7 +56,7 @@ test.skipIf(tofu === undefined).for([
   const note = join(directory, "note");
   const env = {
     ...process.env,
-    PATH: `${prefix}/bin:${dirname(packagedNode)}:${process.env.PATH}`,
+    PATH: `${prefix}/bin:${process.env.PATH}`,
     REPOSITORY: repository,
     XDG_CACHE_HOME: join(directory, "cache"),
     TF_CLI_CONFIG_FILE: join(directory, "tofurc"),

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { signChecksums, writeProviderRelease } from "../../scripts/release/provider.mjs";
-import { checkRuntimeSupport, type Runtime, readRuntime } from "../../scripts/release/runtime.mjs";
+import { type Runtime, readRuntime } from "../../scripts/release/runtime.mjs";
 
 let root: string;
 beforeEach(() => {
@@ -51,7 +51,7 @@ function writeDistribution(header: string): string {
   mkdirSync(join(root, "bin"));
   writeFileSync(join(root, "bin/node"), Buffer.from(header, "hex"));
   writeFileSync(join(root, "LICENSE"), "MIT");
-  writeVersion(24);
+  writeVersion(26);
   return root;
 }
 
@@ -62,7 +62,7 @@ test.each([
   ["darwin_amd64", "cffaedfe07000001030000000200000014000000"],
   ["darwin_arm64", "cffaedfe0c000001000000000200000014000000"],
 ])("detects a runtime for %s", (platform, header) => {
-  expect(readRuntime(writeDistribution(header))).toMatchObject({ platform, version: "24.1.0" });
+  expect(readRuntime(writeDistribution(header))).toMatchObject({ platform, version: "26.1.0" });
 });
 
 test("rejects runtimes that are unsupported, shared, incomplete or repeated", () => {
@@ -74,13 +74,10 @@ test("rejects runtimes that are unsupported, shared, incomplete or repeated", ()
   expect(() => build(createRuntime("a"), createRuntime("b"))).toThrow("Duplicate runtime");
 });
 
-test("rejects a Node.js release that is no longer supported", () => {
-  const check = (version: number) => () => {
-    writeVersion(version);
-    checkRuntimeSupport(root);
-  };
-  expect(check(20)).toThrow("is Node.js 20.1.0, which no longer receives security updates");
-  expect(check(24)).not.toThrow();
+test("rejects a Node.js release that is too old", () => {
+  writeDistribution("7f454c4602010103000000000000000002003e00");
+  writeVersion(24);
+  expect(() => readRuntime(root)).toThrow("is Node.js 24.1.0. Use Node.js 26 or later.");
 });
 
 test("reports a missing signing key", () => {

@@ -64,7 +64,6 @@ const others = [
   "-skip-tags",
   "-extra-vars",
   // An option of `npm run release`.
-  "-allow-unsupported-node",
 ];
 
 describe.each(pages)("%s", (page) => {

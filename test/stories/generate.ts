@@ -1,5 +1,6 @@
 /** @module Generates the stories of a theme. */
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { sample } from "../support/sample.ts";
 import { applyEvent, type Step, type Story, type StoryEvent } from "./story.ts";
 import type { StepTemplate, Theme } from "./themes/theme.ts";
 
@@ -70,9 +71,5 @@ export function generateStories(theme: Theme, count: number, seed: number): read
       fc.tuple(...["a", "b", "c", "d"].slice(0, length).map((name) => stepArbitrary(theme, name))),
     )
     .map((steps): Story => ({ theme: theme.name, steps, events: [] }));
-  return fc.sample(story.chain(addEvent).chain(addEvent).chain(addEvent), {
-    numRuns: count,
-    seed,
-    unbiased: true,
-  });
+  return sample(story.chain(addEvent).chain(addEvent).chain(addEvent), count, seed);
 }

@@ -1,12 +1,11 @@
 /** @module Runs the commands of the OpenTofu guide and its reference page, verbatim and in order. */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, join } from "node:path";
 import { expect } from "vitest";
 import type { Engine } from "../engines/engine.ts";
 import { copyRepository } from "./copy-repository.ts";
 import type { TestHosts } from "./lab/host.ts";
 import { run } from "./lab/run.ts";
-import { packagedNode } from "./packaged-node.ts";
 import { builtProgram } from "./program.ts";
 
 const pages = ["guides/opentofu.md", "reference/engines.md"]
@@ -31,7 +30,7 @@ async function runScript(home: string, script: string): Promise<string> {
 /** Runs the guide's release command in a copy of the repository in `home`, and returns the directory of the release. */
 export async function buildRelease(home: string): Promise<string> {
   copyRepository(join(home, "conn3x"));
-  await runScript(home, `cd ~/conn3x; PATH="${dirname(packagedNode)}:$PATH"\n${releaseCommand}`);
+  await runScript(home, `cd ~/conn3x\n${releaseCommand}`);
   return join(home, "conn3x/release");
 }
 

@@ -3,7 +3,7 @@
  */
 
 import { realpathSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, expect, vi } from "vitest";
 import { CompactEntries } from "../../src/values/compact-entries.ts";
 import { clearSecretRegistry } from "../../src/values/secrets/secret-registry.ts";

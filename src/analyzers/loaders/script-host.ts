@@ -2,7 +2,7 @@
  * @module The entry point of the child process that runs a script analyzer. It sends the analyzer's rules to the
  * parent, and then responds to each request with violations.
  */
-import { register } from "node:module";
+import { registerHooks } from "node:module";
 import { join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import * as v from "valibot";
@@ -39,7 +39,7 @@ async function respond(work: () => Promise<unknown>): Promise<void> {
 }
 
 async function loadRules(file: string): Promise<readonly Rule[]> {
-  if (file.endsWith("ts")) register(pathToFileURL(join(__dirname, "conn3x-typescript.cjs")));
+  if (file.endsWith("ts")) registerHooks(require(join(__dirname, "conn3x-typescript.cjs")));
   const loaded = await import(pathToFileURL(file).href);
   const callable = v.optional(v.function("a function"));
   // When tsc compiles a module to CommonJS, the default export is nested one level deeper.

@@ -1,18 +1,17 @@
 /**
- * @module Module hooks that let Node 20 import TypeScript. They strip types without checking them, and preserve line
- * numbers.
- * Source: https://nodejs.org/docs/latest-v20.x/api/module.html#customization-hooks
+ * @module Module hooks that import TypeScript. They preserve line numbers. Node's own support has no enums and no imports
+ * without an extension.
  */
-import { readFile } from "node:fs/promises";
-import type { LoadHook, ResolveHook } from "node:module";
+import { readFileSync } from "node:fs";
+import type { LoadHookSync, ResolveHookSync } from "node:module";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { transform } from "sucrase";
 
 /** Resolves imports as tsc does, so that `./util` and `./util.js` can refer to `./util.ts`. */
-export const resolve: ResolveHook = async (specifier, context, next) => {
+export const resolve: ResolveHookSync = (specifier, context, next) => {
   try {
-    return await next(specifier, context);
+    return next(specifier, context);
   } catch (error) {
     if (!specifier.startsWith(".") || /\.m?ts$/.test(specifier)) throw error;
     const isDirectory = (error as NodeJS.ErrnoException).code === "ERR_UNSUPPORTED_DIR_IMPORT";
@@ -23,10 +22,10 @@ export const resolve: ResolveHook = async (specifier, context, next) => {
   }
 };
 
-export const load: LoadHook = async (url, context, next) => {
+export const load: LoadHookSync = (url, context, next) => {
   if (!/^file:.*\.m?ts$/.test(url)) return next(url, context);
   const filePath = relative(".", fileURLToPath(url));
-  const text = await readFile(filePath, "utf8");
+  const text = readFileSync(filePath, "utf8");
   const { code } = transform(text, { transforms: ["typescript"], disableESTransforms: true, filePath });
   return { format: "module", source: code, shortCircuit: true };
 };

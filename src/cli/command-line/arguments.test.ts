@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { normalizeArguments } from "./arguments.ts";
 
@@ -49,12 +49,12 @@ describe("normalizeArguments", () => {
     expect(normalize(...given)).toEqual(expected);
   });
 
-  it("is idempotent and preserves the text of every argument", () => {
+  it("is idempotent and preserves the text of every argument", async () => {
     const argument = fc.oneof(
       fc.constantFrom("-var", "--var", "-json", "--refresh=false", "--", "plan", "-h", "-x=y", "-state=a b"),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(argument), (argv) => {
         const once = normalize(...argv);
         expect(normalize(...once)).toEqual(once);

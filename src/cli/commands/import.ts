@@ -19,12 +19,7 @@ import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 
 type ImportOption =
-  | StateOption
-  | EngineOption
-  | LockOption
-  | HostConnectionOption
-  | InteractiveInputOption
-  | typeof limit;
+  StateOption | EngineOption | LockOption | HostConnectionOption | InteractiveInputOption | typeof limit;
 
 export async function runImport(context: CommandContext<ImportOption>): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;

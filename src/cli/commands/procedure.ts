@@ -9,8 +9,7 @@ import { planAndApply } from "../plan-and-apply.ts";
 import { withPlan } from "../run-session.ts";
 
 type ProcedureOption =
-  | Exclude<RunSessionOption, { name: "engine" }>
-  | BooleanOptionSpec<"auto-approve" | "dry-run">;
+  Exclude<RunSessionOption, { name: "engine" }> | BooleanOptionSpec<"auto-approve" | "dry-run">;
 
 export async function runProcedure(context: CommandContext<ProcedureOption>): Promise<ExitCode> {
   const [procedure] = context.args;

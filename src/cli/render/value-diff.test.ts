@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { withMark } from "../../values/marks.ts";
 import { stringType } from "../../values/type.ts";
@@ -45,19 +45,19 @@ const { value } = fc.letrec<{ value: Value; leaf: Value }>((tie) => ({
 }));
 
 describe("diffLines", () => {
-  it("returns at least one marked line if the values differ, and no lines otherwise", () => {
-    fc.assert(
+  it("returns at least one marked line if the values differ, and no lines otherwise", async () => {
+    await fc.assert(
       fc.property(value, value, (before, after) => {
         const found = lines(before, after);
         if (valuesEqual(before, after)) return found.length === 0;
         return found.some(({ mark }) => mark !== " ");
       }),
     );
-    fc.assert(fc.property(value, (same) => lines(same, same).length === 0));
+    await fc.assert(fc.property(value, (same) => lines(same, same).length === 0));
   });
 
-  it("never reveals a sensitive value at any depth", () => {
-    fc.assert(
+  it("never reveals a sensitive value at any depth", async () => {
+    await fc.assert(
       fc.property(
         fc.option(value, { nil: undefined }),
         fc.option(value, { nil: undefined }),

@@ -87,10 +87,7 @@ export type HostExecutionSettings = Pick<
 
 /** A `moved` block nested in a `circuit` block. It renames a step, handler, module, host or the enclosing block. */
 export type CircuitMovedBlock =
-  | StepOrModuleRenameBlock
-  | HostRenameBlock
-  | CircuitRenameBlock
-  | NamedMoveBlock;
+  StepOrModuleRenameBlock | HostRenameBlock | CircuitRenameBlock | NamedMoveBlock;
 
 /** A `moved` block between the full names of two steps, handlers or modules. */
 export interface NamedMoveBlock {

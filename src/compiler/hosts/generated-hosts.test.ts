@@ -2,7 +2,7 @@
  * Checks that the inference of host settings never drops a setting. The oracle is the evaluated value of a generated
  * expression, to which the inference has no access.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { createFunctionTable } from "../../lang/eval/functions/function-table.ts";
@@ -62,8 +62,11 @@ const literalHosts = [
 /** A loop variable may shadow a root, a key of the maps, another loop variable or a name like that of a resource type. */
 const loopNames = ["a", "b", "each_host", "aws_instance", "data", "local", "var", "name", "host"];
 
-const [positions] = fc.sample(fc.noBias(fc.infiniteStream(fc.noBias(fc.nat(9999)))), 1);
-const pick = <T>(choices: readonly T[]): T => choices[positions!.next().value % choices.length]!;
+const [positions] = await fc.sample(
+  fc.noBias(fc.iterator(fc.noBias(fc.nat(9999)), { minLength: Infinity })),
+  { numRuns: 1 },
+);
+const pick = <T>(choices: readonly T[]): T => choices[positions!.next().value! % choices.length]!;
 
 /** @param names the depth of each reference in scope */
 function generate(depth: number, size: number, names: Names): string {

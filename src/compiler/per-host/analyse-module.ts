@@ -40,7 +40,7 @@ export function analyseModule(
   const count = () =>
     [...values.calls.values()].reduce((sum, one) => sum + one.outputs.length, values.locals.size);
   // Local values and module calls can refer to each other in any order, so repeat until nothing is added.
-  for (let before = -1; before !== count(); ) {
+  for (let before = -1; before !== count();) {
     before = count();
     for (const { name, expression } of found.locals)
       if (usesHostValues(expression, values)) values.locals.add(name);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseCircuitImportId, parseSshImportId } from "./import-id.ts";
 
@@ -36,10 +36,10 @@ test.each([
   expect(parseSshImportId(id)).toBeUndefined();
 });
 
-test("never parses an ID as both forms", () => {
+test("never parses an ID as both forms", async () => {
   const part = fc.string({ unit: fc.constantFrom("s", "h", "/", ":", "@", "[", "]", "1", ".") });
   const id = fc.tuple(fc.constantFrom("", "ssh://", "web/web1:"), part).map((parts) => parts.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(
       id,
       (text) => parseSshImportId(text) === undefined || parseCircuitImportId(text) === undefined,

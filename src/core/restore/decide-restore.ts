@@ -2,8 +2,7 @@
 
 /** The result of a handler's `check` blocks. It is `missing` if there are none. */
 export type CheckResult =
-  | { readonly status: "passed" | "missing" }
-  | { readonly status: "failed"; readonly detail: string };
+  { readonly status: "passed" | "missing" } | { readonly status: "failed"; readonly detail: string };
 
 interface RestoreEvidence {
   /** Whether a notifying step has not been applied, or the handler was interrupted before it had verified the new files. */

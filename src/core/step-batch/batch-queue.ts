@@ -28,7 +28,7 @@ export function createBatchQueue<T extends { readonly session: ReadOnlySession }
   const sessions = new WeakMap<ReadOnlySession, Map<string, Entry<T, R>[]>>();
   async function drain(waiting: Entry<T, R>[], onEmpty: () => void): Promise<void> {
     await nextTurn();
-    for (let size = maxBatchSize; waiting.length > 0; ) {
+    for (let size = maxBatchSize; waiting.length > 0;) {
       const changes = waiting.slice(0, size).map(({ change }) => change);
       const outcomes: BatchOutcomes<R> =
         changes.length < 2

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
@@ -98,8 +98,8 @@ describe("failed dependencies", () => {
     });
   }
 
-  test("matches the reference implementation for any sequence of failures and queries", () => {
-    fc.assert(
+  test("matches the reference implementation for any sequence of failures and queries", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom(...members), fc.constantFrom(...waits)), { maxLength: 12 }),
         fc.boolean(),

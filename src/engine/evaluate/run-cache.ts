@@ -7,12 +7,7 @@
 export type RunCache = Map<RunCacheKey, unknown>;
 
 type RunCacheKey =
-  | "circuit sequences"
-  | "host problems"
-  | "host values"
-  | "host placements"
-  | "inventory"
-  | "root module";
+  "circuit sequences" | "host problems" | "host values" | "host placements" | "inventory" | "root module";
 
 /** Returns the cached result of `compute`. Without a cache, it always calls `compute`. */
 export function oncePerRun<Result>(

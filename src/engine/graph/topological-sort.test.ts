@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { computeTransitiveClosure, sortTopologically } from "./topological-sort.ts";
 
@@ -25,10 +25,10 @@ test("includes indirect dependencies in the transitive closure", () => {
   expect(computeTransitiveClosure(chain).get("c")!.list()).toEqual(["a", "b"]);
 });
 
-test("finds the same dependencies as a search from each node in any acyclic graph", () => {
+test("finds the same dependencies as a search from each node in any acyclic graph", async () => {
   const edges = fc.array(fc.tuple(fc.nat(15), fc.nat(15)), { maxLength: 40 });
   const names = Array.from({ length: 16 }, (_, i) => `${i}`);
-  fc.assert(
+  await fc.assert(
     fc.property(edges, fc.shuffledSubarray(names, { minLength: names.length }), (pairs, order) => {
       const listDirect = (name: string) =>
         pairs.flatMap(([from, to]) => (`${from}` === name && to < from ? `${to}` : []));
@@ -56,7 +56,7 @@ test("sorts a chain of 100,000 nodes without overflowing the stack", () => {
   expect(sortTopologically(upsideDown).names[0]).toBe("0");
 });
 
-test("sorts every node after its dependencies in any acyclic graph", () => {
+test("sorts every node after its dependencies in any acyclic graph", async () => {
   const acyclic = fc
     .integer({ min: 1, max: 20 })
     .chain((size) =>
@@ -66,8 +66,8 @@ test("sorts every node after its dependencies in any acyclic graph", () => {
         ),
       ),
     );
-  fc.assert(
-    fc.property(acyclic, fc.infiniteStream(fc.nat()), (edges, random) => {
+  await fc.assert(
+    fc.property(acyclic, fc.iterator(fc.nat(), { minLength: Infinity }), (edges, random) => {
       const shuffled = new Map([...edges].sort(() => ((random.next().value as number) % 3) - 1));
       const { names, cycle } = sortTopologically(shuffled);
       expect(cycle).toBeUndefined();

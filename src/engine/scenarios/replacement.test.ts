@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 import { registerFakeKind } from "../testing/fake-kind.ts";

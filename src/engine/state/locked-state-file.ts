@@ -118,7 +118,7 @@ async function isAtPath(file: FileHandle, path: string): Promise<boolean> {
 async function overwrite(file: FileHandle, chunks: Iterable<Uint8Array>): Promise<void> {
   let position = 0;
   for (const chunk of chunks) {
-    for (let offset = 0; offset < chunk.length; )
+    for (let offset = 0; offset < chunk.length;)
       offset += (await file.write(chunk, offset, chunk.length - offset, position + offset)).bytesWritten;
     position += chunk.length;
   }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PathStep } from "../../values/path.ts";
 import { readSensitivePaths, serializeSensitivePaths } from "./sensitive-paths.ts";
@@ -27,13 +27,13 @@ test("omits marks other than sensitive", () => {
   expect(serializeSensitivePaths([{ path: [], marks: new Set(["ephemeral"] as const) }])).toBe("[]");
 });
 
-test("round-trips any path", () => {
+test("round-trips any path", async () => {
   const step: fc.Arbitrary<PathStep> = fc.oneof(
     fc.record({ attribute: fc.string() }),
     fc.record({ index: fc.nat() }),
     fc.record({ key: fc.string() }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (path) => {
       const normal = path.map((one) => ("key" in one ? { key: one.key.normalize("NFC") } : one));
       expect(readSensitivePaths(serializeSensitivePaths([{ path, marks }]))).toEqual([

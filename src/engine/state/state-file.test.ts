@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { InstanceKey } from "../../values/address.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
@@ -191,7 +191,7 @@ test("writes a consistent snapshot even if the state changes during the write", 
   expect(indentJson(Buffer.concat([...bytes]).toString(), 0)).toBe(text.trimEnd());
 });
 
-test("round-trips arbitrary instances", () => {
+test("round-trips arbitrary instances", async () => {
   const key = fc.oneof(fc.constant(undefined), fc.nat(), fc.string());
   const stored = fc.record({
     key,
@@ -202,7 +202,7 @@ test("round-trips arbitrary instances", () => {
     dependencies: fc.array(fc.string()),
     createBeforeDestroy: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(stored, { selector: ({ key }) => key }), (instances) => {
       const state = new MutableState(read(""));
       for (const one of instances) state.put("conn3x_file", "a", { ...one, sensitivePaths: "[]" });
@@ -217,7 +217,7 @@ test("round-trips arbitrary instances", () => {
   );
 });
 
-test("reads each instance as JSON.parse does, if neighbours have equal or similar fields", () => {
+test("reads each instance as JSON.parse does, if neighbours have equal or similar fields", async () => {
   const fields = fc.record(
     {
       sensitive_attributes: fc.constantFrom(null, [], [[]], [[], []]),
@@ -226,7 +226,7 @@ test("reads each instance as JSON.parse does, if neighbours have equal or simila
     },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fields, { minLength: 1 }), fc.constantFrom(undefined, 2), (all, indent) => {
       const instances = all.map((one, i) => ({ index_key: i, attributes: { i }, ...one }));
       const provider = 'provider["registry.opentofu.org/conn3x/conn3x"]';
@@ -252,8 +252,8 @@ test("reads each instance as JSON.parse does, if neighbours have equal or simila
   );
 });
 
-test("indents any JSON like JSON.stringify with two spaces", () => {
-  fc.assert(
+test("indents any JSON like JSON.stringify with two spaces", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (json) => {
       expect(indentJson(JSON.stringify(json), 0)).toBe(JSON.stringify(json, null, 2));
       expect(indentJson(JSON.stringify(json, null, 4), 0)).toBe(JSON.stringify(json, null, 2));

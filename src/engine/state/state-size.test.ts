@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { testEngine } from "../testing/engine.ts";
 import { fileBackend } from "./file-backend.ts";
@@ -23,13 +23,13 @@ test("refuses a plan that would outgrow the backend, but accepts one that shrink
   expect(engine.state().resources[0]!.instances).toHaveLength(7);
 });
 
-test("hashes a state in pieces with the result that earlier journals have stored", () => {
+test("hashes a state in pieces with the result that earlier journals have stored", async () => {
   const sortKeys = (_: string, value: unknown) =>
     typeof value === "object" && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
       : value;
   const members = fc.dictionary(fc.oneof(fc.string(), fc.nat(20).map(String)), fc.jsonValue({ maxDepth: 5 }));
-  fc.assert(
+  await fc.assert(
     fc.property(members, members, fc.constantFrom(0, 2), (outputs, instance, indent) => {
       const content = { resources: [{ name: "é", instances: [instance, { serial: 1 }] }], outputs };
       const text = JSON.stringify({ serial: 3, terraform_version: "1.12.0", ...content }, null, indent);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { BigFloat } from "../../values/big-float.ts";
@@ -10,9 +10,9 @@ import { decodeGraph, encodeGraph } from "./graph-codec.ts";
 const roundTrip = <T>(data: T, files?: ReadonlyMap<string, SourceFile>): T =>
   decodeGraph<T>(encodeGraph(data), files);
 
-test("restores plain data", () => {
+test("restores plain data", async () => {
   const options = { withMap: true, withSet: true, values: [fc.string(), fc.integer(), fc.boolean()] };
-  fc.assert(fc.property(fc.anything(options), (data) => void expect(roundTrip(data)).toEqual(data)));
+  await fc.assert(fc.property(fc.anything(options), (data) => void expect(roundTrip(data)).toEqual(data)));
   const data = [undefined, null, "1", 1, new Date(5), Buffer.from([0, 255]), { absent: undefined }];
   expect(roundTrip(data)).toStrictEqual(data);
 });
@@ -58,8 +58,8 @@ test("drops errors, and refuses functions and unsupported classes", () => {
   expect(() => encodeGraph([/a/])).toThrow("Cannot encode an instance of RegExp");
 });
 
-test("agrees with a round trip through JSON, and gives equal data the same text", () => {
-  fc.assert(
+test("agrees with a round trip through JSON, and gives equal data the same text", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.json({ maxDepth: 3 }), { maxLength: 20 }), (texts) => {
       const copy = () => JSON.parse(JSON.stringify(texts.map((text) => JSON.parse(text))));
       const data = copy();

@@ -62,7 +62,7 @@ export class WorkflowRunHandle implements RunHandle {
   }
 
   async poll(): Promise<ObservedRunStatus> {
-    for (const deadline = performance.now() + 1000; ; ) {
+    for (const deadline = performance.now() + 1000; ;) {
       const refusal = this.#lateRefusal;
       this.#lateRefusal = undefined;
       if (refusal !== undefined && !this.#isCancelled) throw refusal;

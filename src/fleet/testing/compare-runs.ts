@@ -3,7 +3,7 @@
  * is the oracle for plans, outcomes, states, hosts and the order of the changes.
  */
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { loadConfiguration } from "../../compiler/source/load-configuration.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../engine/testing/memory-hosts.ts";

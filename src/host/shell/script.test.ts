@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { lines, quote, raw, script } from "./script.ts";
 
@@ -25,8 +25,8 @@ describe("script", () => {
 });
 
 describe("quote", () => {
-  it("produces a single word that the shell parses as the original string", () => {
-    fc.assert(
+  it("produces a single word that the shell parses as the original string", async () => {
+    await fc.assert(
       fc.property(
         fc.array(
           fc.string({ unit: "binary" }).filter((s) => !s.includes("\0")),

@@ -2,25 +2,11 @@
  * @module Helpers for asynchronous work in sessions and transports: deferred promises, timer delays and reference counts.
  */
 
-export interface DeferredPromise<T> {
-  readonly promise: Promise<T>;
-  resolve(value: T): void;
-  reject(reason: unknown): void;
-}
-
-/**
- * Replaces `Promise.withResolvers`, which Node 20 lacks. An unhandled rejection of the promise does not crash the
- * process.
- */
-export function deferred<T>(): DeferredPromise<T> {
-  let resolve!: (value: T) => void;
-  let reject!: (reason: unknown) => void;
-  const promise = new Promise<T>((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
-  promise.catch(() => {});
-  return { promise, resolve, reject };
+/** Like `Promise.withResolvers`, but an unhandled rejection of the promise does not crash the process. */
+export function deferred<T>(): PromiseWithResolvers<T> {
+  const result = Promise.withResolvers<T>();
+  result.promise.catch(() => {});
+  return result;
 }
 
 /** The longest delay that `setTimeout` supports (24.8 days). A longer timer would fire immediately. */

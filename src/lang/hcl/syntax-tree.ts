@@ -218,19 +218,7 @@ export interface UnaryExpression extends SourceRange {
 }
 
 export type BinaryOperator =
-  | "||"
-  | "&&"
-  | "=="
-  | "!="
-  | "<"
-  | ">"
-  | "<="
-  | ">="
-  | "+"
-  | "-"
-  | "*"
-  | "/"
-  | "%";
+  "||" | "&&" | "==" | "!=" | "<" | ">" | "<=" | ">=" | "+" | "-" | "*" | "/" | "%";
 
 export interface BinaryExpression extends SourceRange {
   readonly kind: "binary";

@@ -138,7 +138,7 @@ const brokenPattern: RegExpSyntaxError = { problem: "syntax error in pattern" };
 export function globRegExp(pattern: string): GoRegExp | RegExpSyntaxError {
   let source = "";
   let braces = 0;
-  for (let at = 0; at < pattern.length; ) {
+  for (let at = 0; at < pattern.length;) {
     const token = /^(?:\*\*\/|\*\*|\*|\?|\[(\^?)((?:\\.|[^\]])+)\]|\\([\s\S])|[\s\S])/u.exec(
       pattern.slice(at),
     )!;

@@ -104,7 +104,7 @@ function wrapRegExp(regExp: RE2JS, names: ReadonlyMap<string, string>): GoRegExp
     test: (text) => regExp.matcher(text).find(),
     *matches(text) {
       const matcher = regExp.matcher(text);
-      for (let previousEnd = -1; matcher.find(); ) {
+      for (let previousEnd = -1; matcher.find();) {
         const [start, end] = [matcher.start(), matcher.end()];
         if (start === end && end === previousEnd) continue;
         previousEnd = end;

@@ -5,8 +5,7 @@ import { getEntries, isConstant, listNodes, type YamlNode } from "./yaml-node.ts
 
 /** The value of a variable, or the path of the encrypted file that contains the value. */
 export type Definition =
-  | YamlNode
-  | { readonly kind: "encrypted"; readonly path: string; readonly name: string };
+  YamlNode | { readonly kind: "encrypted"; readonly path: string; readonly name: string };
 
 export type Definitions = ReadonlyMap<string, Definition>;
 

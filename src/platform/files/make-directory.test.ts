@@ -30,7 +30,6 @@ test("throws if a file or a dangling link is in the way", () => {
   expect(() => makeDirectory(join(root, "dangling"))).toThrow();
 });
 
-// The recursive mkdir of Node.js 20 never returns for this path.
 test.skipIf(!existsSync("/proc/self"))(
   "throws instead of looping if an existing parent does not allow new directories",
   () => {

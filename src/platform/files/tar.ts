@@ -2,8 +2,7 @@
  * @module Writes and reads tar archives without touching the file system. Long names use the GNU extension, which GNU
  * tar, BusyBox and bsdtar all read as plain bytes. A pax header would be converted to the host's locale.
  */
-import type { ReadEntry } from "tar";
-import type { HeaderData } from "tar/header";
+import type { HeaderData } from "tar/core";
 
 export interface TarContent {
   /** The size in bytes. */
@@ -24,6 +23,7 @@ const chunkBytes = 256 * 1024;
 const maxNameBytes = 100;
 const zeros = Buffer.alloc(2 * blockBytes);
 
+const loadTar = (): typeof import("tar/core") => require("tar/core");
 const padding = (size: number): number => -size & (blockBytes - 1);
 const withHeader = (size: number): number => blockBytes + size + padding(size);
 
@@ -42,7 +42,7 @@ export function measureTar(members: readonly TarMember[]): number {
 export async function* streamTar(members: readonly TarMember[]): AsyncGenerator<Buffer> {
   let [chunk, used] = [Buffer.allocUnsafe(chunkBytes), 0];
   for (const piece of listPieces(members))
-    for (let copied = 0; copied < piece.length; ) {
+    for (let copied = 0; copied < piece.length;) {
       const length = piece.copy(chunk, used, copied);
       copied += length;
       used += length;
@@ -54,7 +54,7 @@ export async function* streamTar(members: readonly TarMember[]): AsyncGenerator<
 }
 
 function* listPieces(members: readonly TarMember[]): Generator<Buffer> {
-  const { Header }: typeof import("tar/header") = require("tar/header");
+  const { Header } = loadTar();
   const encodeHeader = (fields: HeaderData): Buffer => {
     const block = Buffer.allocUnsafe(blockBytes).fill(0);
     // The constructor takes longer to copy the fields than `encode` takes to write them.
@@ -99,25 +99,15 @@ interface TarHeader {
 }
 
 /**
- * Calls a function for each member of an uncompressed archive. A member of an unsupported type has no content.
- * @throws the function's error, or an error if the archive is damaged
+ * Calls a function for each member of an uncompressed archive.
+ * @throws the function's error, or an error if the archive is damaged or has a member of an unknown type
  */
 export async function parseTar(
   archive: Buffer,
   onMember: (member: TarHeader, content: Buffer) => void,
 ): Promise<void> {
-  const { Parser } = await import("tar/parse");
   // The parser would decompress a second layer of gzip, to which the caller's size limit would not apply.
   if (archive[0] === 0x1f && archive[1] === 0x8b) throw new Error("The archive is compressed twice.");
-  const onReadEntry = (member: ReadEntry): void => {
-    const parts: Buffer[] = [];
-    member.on("data", (part) => parts.push(part)).on("end", () => onMember(member, Buffer.concat(parts)));
-  };
-  await new Promise((resolve, reject) => {
-    new Parser({ strict: true, brotli: false, zstd: false, onReadEntry })
-      .on("error", reject)
-      .on("ignoredEntry", (member: ReadEntry) => onMember(member, Buffer.alloc(0)))
-      .on("end", resolve)
-      .end(archive);
-  });
+  for await (const member of loadTar().entries(archive, { strict: true }))
+    onMember(member, Buffer.from(await member.arrayBuffer()));
 }

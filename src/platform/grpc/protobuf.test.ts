@@ -1,5 +1,5 @@
 import { create, type DescMessage } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createCodec, type ProtobufCodec, ProtobufError } from "./protobuf.ts";
 import {
@@ -117,8 +117,8 @@ describe("round trip", () => {
       })
       .map((fields) => create(TreeSchema, { ...fields, children: [...fields.children] }));
 
-  it("preserves arbitrary nested messages", () => {
-    fc.assert(
+  it("preserves arbitrary nested messages", async () => {
+    await fc.assert(
       fc.property(anyTree(2), (value) => {
         expect(tree.decode(new Uint8Array(tree.encode(value)))).toEqual(value);
       }),

@@ -5,7 +5,6 @@ import { setFlagsFromString } from "node:v8";
 export const defaultFlags = {
   "flush-bytecode": true,
   "heap-growing-percent": 0,
-  "interrupt-budget": 67_584,
   "invocation-count-for-maglev": 400,
   "invocation-count-for-turbofan": 3000,
   "parallel-scavenge": true,
@@ -14,16 +13,10 @@ export const defaultFlags = {
 
 type Flags = Readonly<typeof defaultFlags>;
 
-/** Node.js 20 has only the interrupt budget, and later versions have only the invocation counts. Others would print an error. */
-const unsupportedPrefix = process.versions.v8.startsWith("11.3.") ? "invocation-count" : "interrupt-budget";
-const supportedNames = (Object.keys(defaultFlags) as (keyof Flags)[]).filter(
-  (name) => !name.startsWith(unsupportedPrefix),
-);
-
 let current: Flags = defaultFlags;
 
 function switchTo(flags: Flags): void {
-  for (const name of supportedNames) {
+  for (const name of Object.keys(flags) as (keyof Flags)[]) {
     const value = flags[name];
     if (value === current[name]) continue;
     setFlagsFromString(typeof value === "number" ? `--${name}=${value}` : `--${value ? "" : "no-"}${name}`);
@@ -67,7 +60,7 @@ const minInstancesToOptimize = 2000;
 export function adaptOptimization(instanceCount: number): void {
   if (
     instanceCount >= minInstancesToOptimize &&
-    current["interrupt-budget"] !== defaultFlags["interrupt-budget"]
+    current["invocation-count-for-maglev"] !== defaultFlags["invocation-count-for-maglev"]
   )
     setOptimizationDelay(2);
 }
@@ -75,7 +68,6 @@ export function adaptOptimization(instanceCount: number): void {
 /** @param factor how many times longer than by default a function must run before it is optimised */
 const setOptimizationDelay = (factor: number): Flags =>
   setFlags({
-    "interrupt-budget": factor * defaultFlags["interrupt-budget"],
     "invocation-count-for-maglev": factor * defaultFlags["invocation-count-for-maglev"],
     "invocation-count-for-turbofan": factor * defaultFlags["invocation-count-for-turbofan"],
   });

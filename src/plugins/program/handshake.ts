@@ -11,8 +11,7 @@ import { pluginError, protocolError } from "./plugin-error.ts";
 export const protocolVersion = "1";
 
 export type PluginListenAddress =
-  | { readonly path: string }
-  | { readonly host: string; readonly port: number };
+  { readonly path: string } | { readonly host: string; readonly port: number };
 
 export interface ParsedPluginHandshake {
   /** The version of the plug-in itself, as opposed to the protocol version. */

@@ -39,8 +39,7 @@ export interface PluginWorkerRequest {
 }
 
 export type PluginWorkerReply<T> =
-  | { readonly value: T }
-  | { readonly fault: Diagnostic; readonly status: string | undefined };
+  { readonly value: T } | { readonly fault: Diagnostic; readonly status: string | undefined };
 
 export interface SynchronousPluginClient {
   readonly pid: number;

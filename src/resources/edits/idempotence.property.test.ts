@@ -1,5 +1,5 @@
 /** Checks that a second apply of every editing kind changes nothing. `createEditTester` makes that assertion. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { createEditTester } from "../framework/text/testing/edits.ts";
@@ -83,12 +83,12 @@ test.each<[string, Parameters<typeof createEditTester>[0], fc.Arbitrary<string>,
   ["json_value", jsonValueKind, oneOf("", '{"a": 1, "a": {"b": 2}}', '{\n  "a": [1],\n}', "[{}]"), value],
   ["yaml_value", yamlValueKind, fileOf("a:", "  b: !t x", "b: &n [1]", "0: *n", "  - 1"), value],
   ["toml_value", tomlValueKind, fileOf("[a]", "[[b]]", "b = 0.5", "a.b = 1", "0 = { a = 1 }"), value],
-])("%s is idempotent", (_, kind, files, settings) => {
+])("%s is idempotent", async (_, kind, files, settings) => {
   const { edit } = createEditTester(kind);
   let edits = 0;
   const property = fc.property(files, settings, (content, desired) => {
     if (!/^unchanged$|^On the host/.test(edit(content, desired))) edits++;
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
   expect(edits).toBeGreaterThan(20);
 });

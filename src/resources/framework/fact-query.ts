@@ -160,13 +160,7 @@ export interface CompositeFactQuery<F> {
  * - `verify`: to verify the result after a change.
  */
 export type ReadPurpose =
-  | "refresh"
-  | "plan_check"
-  | "plan_create"
-  | "plan_removal"
-  | "in_place"
-  | "act"
-  | "verify";
+  "refresh" | "plan_check" | "plan_create" | "plan_removal" | "in_place" | "act" | "verify";
 
 /** Returns whether the host is being read to validate a plan, as opposed to a refresh or an apply. */
 export const isPlanRead = (purpose: ReadPurpose): boolean =>

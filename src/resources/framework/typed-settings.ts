@@ -48,12 +48,10 @@ type HasDefault<A> = A extends { readonly computed: true }
 type NullUnlessDefault<A> = HasDefault<A> extends true ? never : null;
 
 type ConfiguredValue<A> =
-  | AttributeValueType<A>
-  | (A extends { readonly required: true } ? never : NullUnlessDefault<A>);
+  AttributeValueType<A> | (A extends { readonly required: true } ? never : NullUnlessDefault<A>);
 
 type StoredValue<A> =
-  | AttributeValueType<A>
-  | (A extends RequiredIdentityAttributeFlags ? never : NullUnlessDefault<A>);
+  AttributeValueType<A> | (A extends RequiredIdentityAttributeFlags ? never : NullUnlessDefault<A>);
 
 type IgnoredDriftMarker<A> = A extends { readonly identity: true } | { readonly inheritsHostValue: true }
   ? never

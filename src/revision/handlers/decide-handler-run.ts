@@ -13,23 +13,11 @@ import type { RunObstacle } from "./run-evidence.ts";
 
 /** The reason why a handler runs. */
 export type RunCause =
-  | "final_run"
-  | "maintenance"
-  | "lost_step"
-  | "requested"
-  | "pending"
-  | "first_run"
-  | "triggers";
+  "final_run" | "maintenance" | "lost_step" | "requested" | "pending" | "first_run" | "triggers";
 
 /** The reason why a handler does not run. */
 export type SkipCause =
-  | RunObstacle["cause"]
-  | "unchanged"
-  | "idle"
-  | "removed"
-  | "adopted"
-  | "not_notified"
-  | "state_only";
+  RunObstacle["cause"] | "unchanged" | "idle" | "removed" | "adopted" | "not_notified" | "state_only";
 
 /**
  * The part of the apply in which a handler runs.

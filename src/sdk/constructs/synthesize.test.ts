@@ -1,5 +1,5 @@
 import { Construct } from "constructs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseTemplate } from "../../lang/hcl/parse/parse.ts";
@@ -50,7 +50,7 @@ describe("converting values to HCL", () => {
     ["${path.module}/../files/a", () => localPath("files/a")],
   ])("produces %j", (expected, value) => expect(synthesizeValue(value())).toEqual(expected));
 
-  test("preserves the literal text around an expression", () => {
+  test("preserves the literal text around an expression", async () => {
     const text = fc.string({ unit: fc.constantFrom(...'$%{}~"\\\n\r a') });
     const read = (part: TemplatePart): string => {
       if (part.kind === "literal") return part.value;
@@ -64,7 +64,7 @@ describe("converting values to HCL", () => {
       );
       expect([diagnostics, parts.map(read).join("")]).toEqual([[], `${before}HOST${after}`]);
     });
-    fc.assert(stays, { seed: 1, numRuns: 300 });
+    await fc.assert(stays, { seed: 1, numRuns: 300 });
   });
 
   test.each<[message: string, value: () => unknown]>([

@@ -26,7 +26,7 @@ export function listPrivileges(facts: AccessFacts, model: NamedModel): HostAcces
   const uids = new Set([0, ...memberships.flatMap(({ user }) => getUid(user) ?? [])]);
   const leadsToRoot = ({ targets }: SudoRule): boolean =>
     targets?.some((name) => uids.has(getUid(name) ?? -1)) ?? true;
-  for (let size = 0; size < uids.size; ) {
+  for (let size = 0; size < uids.size;) {
     size = uids.size;
     for (const { name, uid } of users) if (rules.get(name)?.some(leadsToRoot)) uids.add(uid);
   }

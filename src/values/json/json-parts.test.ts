@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { jsonText, parseJson, parseJsonParts } from "./json-text.ts";
 import type { Json, JsonObject } from "./json-tree.ts";
@@ -49,7 +49,7 @@ test("does not mistake a literal backslash before a letter for an escape sequenc
   expect(text("\b")).toBe('"\\b"');
 });
 
-test("returns the same result as parsing everything and removing the unselected members", () => {
+test("returns the same result as parsing everything and removing the unselected members", async () => {
   const member = fc.constantFrom("a", "b", "c");
   const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
     tree: fc.oneof(
@@ -71,7 +71,7 @@ test("returns the same result as parsing everything and removing the unselected 
   };
   const wanted: { a?: typeof wanted; c?: typeof wanted } = {};
   Object.assign(wanted, { a: wanted, c: wanted });
-  fc.assert(
+  await fc.assert(
     fc.property(tree, (json) => {
       const parsed = parseJsonParts(JSON.stringify(json, undefined, 1), wanted as never);
       expect(JSON.parse(text(parsed))).toEqual(withoutMemberB(json));

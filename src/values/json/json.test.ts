@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "../big-float.ts";
 import {
@@ -43,9 +43,9 @@ describe("parseJson", () => {
     expect(jsonText(parseJson("[9007199254740993, -0.10, 1E3]"))).toBe("[9007199254740993,-0.1,1000]");
   });
 
-  it("matches JSON.parse for documents without numbers", () => {
-    const tree = fc.jsonValue({ noUnicodeString: false }).filter((json) => !/\d/.test(JSON.stringify(json)));
-    fc.assert(
+  it("matches JSON.parse for documents without numbers", async () => {
+    const tree = fc.jsonValue({ stringUnit: "binary" }).filter((json) => !/\d/.test(JSON.stringify(json)));
+    await fc.assert(
       fc.property(tree, fc.constantFrom(undefined, 2), (json, indent) => {
         expect(parseJson(JSON.stringify(json, null, indent))).toEqual(json);
       }),
@@ -212,9 +212,9 @@ describe("properties", () => {
     return values.filter((list) => list.every((value) => typeEquals(value.type, type)));
   }
 
-  it("values are unchanged after encoding and decoding", () => {
+  it("values are unchanged after encoding and decoding", async () => {
     const pair = typed.chain(([type, value]) => value.map((made) => [type, made] as const));
-    fc.assert(
+    await fc.assert(
       fc.property(pair, ([type, value]) => {
         const read = fromJson(parseJson(jsonText(toJson(value, type))), type);
         expect("value" in read && valuesEqual(read.value, value)).toBe(true);

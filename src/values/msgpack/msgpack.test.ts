@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "../big-float.ts";
 import {
@@ -356,8 +356,8 @@ const typed: fc.Arbitrary<TypedValues> = fc
   .map(([innermost, wrapping]) => wrapping.reduce((typed, wrap) => wrap(typed), innermost));
 
 describe("encoding and decoding", () => {
-  it("preserves values of any type, including when the declared type is dynamic", () => {
-    fc.assert(
+  it("preserves values of any type, including when the declared type is dynamic", async () => {
+    await fc.assert(
       fc.property(typed, ([type, all]) => {
         for (const value of all) {
           for (const declared of [type, dynamicType]) {

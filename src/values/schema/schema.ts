@@ -311,12 +311,7 @@ type ReferencedSettingNames<O> =
 
 /** The attribute options that affect which TypeScript type a resource type's callbacks see for the attribute. */
 type TypeAffectingAttributeOptions =
-  | "required"
-  | "computed"
-  | "identity"
-  | "observed"
-  | "default"
-  | "inheritsHostValue";
+  "required" | "computed" | "identity" | "observed" | "default" | "inheritsHostValue";
 
 /**
  * An {@link Attribute} whose TypeScript type retains details from the options `O`: flags such as `required: true`, and

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
 import {
   clearSecretRegistry,
@@ -14,9 +14,9 @@ const letters = (minLength: number, maxLength: number) =>
 
 test.each([3, 300])(
   "finds all of %i registered secrets that occur in the settings, including overlapping secrets",
-  (count) => {
+  async (count) => {
     const secrets = fc.uniqueArray(letters(4, 20), { minLength: count, maxLength: count });
-    fc.assert(
+    await fc.assert(
       fc.property(secrets, fc.array(letters(0, 60)), (all, others) => {
         const settings = [...others, `b${all[0]}${all[1]}`];
         clearSecretRegistry();

@@ -1,6 +1,6 @@
 /** @module Provides a sample address and generators of random addresses for tests. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { InstanceAddress, InstanceKey, ModulePathSegment } from "../address.ts";
 
 export const fileAddress = (

@@ -1,7 +1,7 @@
 /** @module Generates calls of the encoding and decoding functions, including calls with invalid arguments. */
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeFromCharset, findCharset } from "../../../src/lang/eval/functions/charsets/charset.ts";
 import { charsetAliases } from "../../../src/lang/eval/functions/charsets/charset-names.ts";
 import { characterIn, concatenation, number, oneWord, quote, text, value } from "./literals.ts";

@@ -1,5 +1,5 @@
 /** @module Generates strings, numbers and nested values as HCL expressions. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Formats a string as an HCL literal. Only ASCII letters, digits and harmless punctuation are not escaped. */
 export const quote = (text: string): string =>

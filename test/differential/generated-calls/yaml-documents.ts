@@ -1,5 +1,5 @@
 /** @module Generates YAML documents in all styles for `yamldecode`. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { concatenation, oneWord, text } from "./literals.ts";
 

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { writeModuleRelease } from "../../../scripts/release/modules.mjs";
 import { signChecksums, writeProviderRelease } from "../../../scripts/release/provider.mjs";
+import { readRuntime } from "../../../scripts/release/runtime.mjs";
 import { buildModulePackage } from "../../../src/cli/reference/modules/module-package.ts";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { enableServerPackages } from "../../support/lab/base-files.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { readPackagedRuntime } from "../../support/packaged-node.ts";
 import { buildModuleCalls } from "../../support/registry/module-calls.ts";
 import { readModuleGuideFile } from "../../support/registry/module-guide.ts";
 import { type ProviderRegistry, startProviderRegistry } from "../../support/registry/provider-registry.ts";
@@ -68,11 +68,7 @@ describeLab("modules from a registry", () => {
     const key = createSigningKey();
     const program = join(repositoryRoot, "dist/provider/terraform-provider-conn3x");
     const options = { directory, version: "1.2.3", program, thirdPartyLicences: "", sbom: "{}" };
-    signChecksums(
-      writeProviderRelease({ ...options, runtimes: [readPackagedRuntime()] }),
-      key.id,
-      key.environment,
-    );
+    signChecksums(writeProviderRelease({ ...options, runtimes: [readRuntime()] }), key.id, key.environment);
     published = await buildModulePackage(options.version);
     writeModuleRelease(directory, options.version, published);
     registry = await startProviderRegistry(key);

@@ -9,7 +9,6 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import manifest from "../../../package.json" with { type: "json" };
 import { type ForwardedPort, forwardPort } from "../../support/forward-port.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { packagedNode } from "../../support/packaged-node.ts";
 import { builtProgram } from "../../support/program.ts";
 import { hasFleetServers, patiently, useFleetServers } from "../fleet/worker-fixture.ts";
 import { createLabProject, type LabProject, repositoryRoot } from "./lab-project.ts";
@@ -92,12 +91,7 @@ circuit "app" {
 
     beforeAll(async () => {
       root = mkdtempSync(join(tmpdir(), "conn3x-worker-circuit-"));
-      await execute(
-        packagedNode,
-        join(repositoryRoot, "scripts/release/build.mjs"),
-        "--allow-unsupported-node",
-        root,
-      );
+      await execute(process.execPath, join(repositoryRoot, "scripts/release/build.mjs"), root);
       await execute("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "operator");
       const { postgres, temporal } = servers;
       installer = createLabProject(root, lab.lab, {

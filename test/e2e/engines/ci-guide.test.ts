@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { writeProviderRelease } from "../../../scripts/release/provider.mjs";
+import { readRuntime } from "../../../scripts/release/runtime.mjs";
 import { findEngines } from "../../engines/engine.ts";
 import { createMirror, openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { run } from "../../support/lab/run.ts";
-import { readPackagedRuntime } from "../../support/packaged-node.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const page = readFileSync(join(root, "docs/guides/opentofu.md"), "utf8").split(
@@ -105,7 +105,7 @@ describeLab("the CI jobs of docs/guides/opentofu.md", () => {
         program: join(root, "dist/provider/terraform-provider-conn3x"),
         thirdPartyLicences: "",
         sbom: "{}",
-        runtimes: [readPackagedRuntime()],
+        runtimes: [readRuntime()],
       });
       const program = (await run(["sh", "-c", 'command -v "$0"', engine.program])).stdout.trim();
       const plan = join(home, "tfplan");

@@ -35,7 +35,7 @@ describeLab("the example dynamic-inventory", { timeout: 300_000 }, () => {
       stdio: ["ignore", "pipe", "inherit"],
     });
     onTestFinished(() => void ec2.kill());
-    environment.AWS_ENDPOINT_URL = (await createInterface(ec2.stdout)[Symbol.asyncIterator]().next()).value;
+    environment.AWS_ENDPOINT_URL = (await createInterface(ec2.stdout)[Symbol.asyncIterator]().next()).value!;
     expect(environment.AWS_ENDPOINT_URL).toMatch(/^http:\/\/127\.0\.0\.1:/);
     const apply = () => conn3xWithEnvironment(directory, ["apply", "-auto-approve"], environment);
 

@@ -22,7 +22,6 @@ import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { findTestProgram } from "../../engines/programs.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { packagedNode } from "../../support/packaged-node.ts";
 import { builtProgram } from "../../support/program.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 import { hasFleetServers, patiently } from "./worker-fixture.ts";
@@ -105,7 +104,7 @@ describeLab("conn3x dev-fleet", () => {
         cpSync(join(dirname(builtProgram.file), "..", path), join(root, path), { recursive: true });
       symlinkSync(join(root, "dist/conn3x.cjs"), join(root, "bin/conn3x"));
       for (const [name, path] of Object.entries({
-        node: packagedNode,
+        node: process.execPath,
         temporal: findTestProgram("temporal")!,
       })) {
         const copy = statSync(path).dev === statSync(root).dev ? linkSync : cpSync;

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { connect, createSecureServer, type IncomingHttpHeaders } from "node:http2";
+import { connect, createSecureServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -37,27 +37,30 @@ async function startProxy(directory: string, target: string): Promise<string> {
     readFileSync(join(directory, name)),
   );
   const upstream = connect(`http://${target}`).on("error", () => {});
-  const server = createSecureServer({ ca, cert, key, requestCert: true }).on("stream", (stream, headers) => {
-    stream.on("error", () => {});
-    if (headers.authorization !== "Bearer api-key") {
-      const refusal = {
-        "content-type": "application/grpc",
-        "grpc-status": "16",
-        "grpc-message": "wrong API key",
-      };
-      return stream.respond(refusal, { endStream: true });
-    }
-    const request = upstream.request({ ...headers, ":scheme": "http" }).on("error", () => {});
-    const trailers: IncomingHttpHeaders = {};
-    stream.on("close", () => request.close()).pipe(request);
-    request.on("trailers", (received) => Object.assign(trailers, received));
-    request.on("response", (response) => {
-      if (stream.destroyed) return;
-      if ("grpc-status" in response) return stream.respond(response, { endStream: true });
-      stream.respond(response, { waitForTrailers: true });
-      request.pipe(stream.on("wantTrailers", () => stream.sendTrailers(trailers)));
-    });
-  });
+  const server = createSecureServer({ ca, cert, key, requestCert: true }).on(
+    "stream",
+    (stream: ServerHttp2Stream, headers) => {
+      stream.on("error", () => {});
+      if (headers.authorization !== "Bearer api-key") {
+        const refusal = {
+          "content-type": "application/grpc",
+          "grpc-status": "16",
+          "grpc-message": "wrong API key",
+        };
+        return stream.respond(refusal, { endStream: true });
+      }
+      const request = upstream.request({ ...headers, ":scheme": "http" }).on("error", () => {});
+      const trailers: IncomingHttpHeaders = {};
+      stream.on("close", () => request.close()).pipe(request);
+      request.on("trailers", (received) => Object.assign(trailers, received));
+      request.on("response", (response) => {
+        if (stream.destroyed) return;
+        if ("grpc-status" in response) return stream.respond(response, { endStream: true });
+        stream.respond(response, { waitForTrailers: true });
+        request.pipe(stream.on("wantTrailers", () => stream.sendTrailers(trailers)));
+      });
+    },
+  );
   onTestFinished(() => {
     upstream.destroy();
     server.close();

@@ -2,11 +2,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { createSessionPool, resolveLogin } from "../../../src/host/ssh/index.ts";
 import { type AccessRoute, surveyAccess } from "../../../src/survey/index.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { sample } from "../../support/sample.ts";
 import { testSeed } from "../../support/seed.ts";
 import { createLabProject } from "../circuits/lab-project.ts";
 
@@ -155,7 +156,7 @@ describeLab("conn3x access on generated hosts", { timeout: 600_000 }, () => {
   const lab = labHosts(3);
 
   test("lists every route that works, and -key finds every key that opens an account", async () => {
-    const generated = fc.sample(hostArbitrary, { seed: testSeed, numRuns: lab.hosts.length, unbiased: true });
+    const generated = sample(hostArbitrary, lab.hosts.length, testSeed);
     const successes = await Promise.all(
       lab.hosts.map(async (host, index) => {
         await host.must(buildSetUp(generated[index]!));

@@ -74,21 +74,25 @@ ssh-keygen -qt ed25519 -N '' -f /root/kim; cat /root/kim.pub`);
     expect(JSON.stringify(await run({}, "plan"))).toContain("can still log in with any SSH key");
   });
 
-  test.each(["mlkem768x25519-sha256", "sntrup761x25519-sha512"])(
-    "the error of a host that accepts only %s names a transport that works",
-    async (algorithm) => {
-      const step = { name: "kex", settings: { KexAlgorithms: algorithm } };
-      const advice = 'Set transport = "openssh"';
-      expect(problem(await apply("sshd", step))).toContain(advice);
-      await configure(`KexAlgorithms ${algorithm}\n`);
-      const directory = (more = {}) => ({ path: "/srv/a", ssh: ssh({ ssh_config_file: "none", ...more }) });
-      expect(problem(await apply("directory", directory()))).toContain(
-        `It offers: ${algorithm}.\nThe built-in client has no post-quantum key exchange. ${advice}`,
-      );
-      useClientOf(host());
-      await settled("directory", directory({ transport: "openssh" }));
-    },
-  );
+  test("connects to a host that accepts only ML-KEM", async () => {
+    await configure("KexAlgorithms mlkem768x25519-sha256\n");
+    await settled("directory", { path: "/srv/a", ssh: ssh({ ssh_config_file: "none" }) });
+  });
+
+  test("the error of a host that accepts only sntrup761 names a transport that works", async () => {
+    const algorithm = "sntrup761x25519-sha512";
+    const advice = 'transport = "openssh"';
+    expect(problem(await apply("sshd", { name: "kex", settings: { KexAlgorithms: algorithm } }))).toContain(
+      advice,
+    );
+    await configure(`KexAlgorithms ${algorithm}\n`);
+    const directory = (more = {}) => ({ path: "/srv/a", ssh: ssh({ ssh_config_file: "none", ...more }) });
+    expect(problem(await apply("directory", directory()))).toContain(
+      `It offers: ${algorithm}.\nTry ${advice}`,
+    );
+    useClientOf(host());
+    await settled("directory", directory({ transport: "openssh" }));
+  });
 
   test("conn3x//sshd keeps the host's stricter values", async () => {
     await configure(`KexAlgorithms curve25519-sha256,diffie-hellman-group14-sha256

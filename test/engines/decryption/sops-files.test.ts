@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { decryptSopsFile } from "../../../src/secrets/index.ts";
 import { findRegisteredSecrets } from "../../../src/values/secrets/secret-registry.ts";
@@ -129,7 +129,7 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
     expect(findRegisteredSecrets(["planted-secret planted-public"])).toEqual(["planted-secret"]);
   });
 
-  test("returns random documents unchanged", () => {
+  test("returns random documents unchanged", async () => {
     const name = fc.oneof(fc.stringMatching(/^[a-z:_ ]{1,6}$/), fc.constantFrom("0", "7", "x_unencrypted"));
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -146,7 +146,7 @@ describe.runIf(hasEncryptionTools)("sops files", () => {
       ),
     }));
     const documents = fc.dictionary(name, value, { minKeys: 1, noNullPrototype: true });
-    fc.assert(
+    await fc.assert(
       fc.property(documents, fc.constantFrom("json", "yaml"), (data, format) => {
         fc.pre(!("sops" in data));
         const encrypted = encrypt("a.json", JSON.stringify(data), "--output-type", format);

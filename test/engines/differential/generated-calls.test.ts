@@ -2,13 +2,14 @@
  * @module Compares the encoding and decoding functions with OpenTofu's, using generated arguments. A difference would
  * rewrite files when a user switches engines. Set `CONN3X_TEST_SEED` to try other arguments.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { encodingFunctions } from "../../../src/lang/eval/functions/encoding.ts";
 import { yamlFunctions } from "../../../src/lang/eval/functions/yaml.ts";
 import { failure, openConsole } from "../../differential/console.ts";
 import { evaluateLikeConsole } from "../../differential/expression-results.ts";
 import { generatedCalls, longGzipCall } from "../../differential/generated-calls/generated-calls.ts";
+import { sample } from "../../support/sample.ts";
 import { testSeed } from "../../support/seed.ts";
 import { findEngines } from "../engine.ts";
 
@@ -39,13 +40,13 @@ it("has a generator for every encoding and decoding function", () => {
 });
 
 describe.skipIf(tofu === undefined).each(Object.entries(generatedCalls))("%s", (_, generator) => {
-  it("returns the same results as OpenTofu for 500 calls", () => {
-    compareCalls(fc.sample(generator, { seed: testSeed, numRuns: 500 }));
+  it("returns the same results as OpenTofu for 500 calls", async () => {
+    compareCalls(await fc.sample(generator, { seed: testSeed, numRuns: 500 }));
   });
 });
 
 describe.skipIf(tofu === undefined)("base64gzip with long strings", () => {
   it("returns the same results as OpenTofu for 3 calls", () => {
-    compareCalls(fc.sample(longGzipCall, { seed: testSeed, numRuns: 3, unbiased: true }));
+    compareCalls(sample(longGzipCall, 3, testSeed));
   });
 });

@@ -2,7 +2,7 @@
  * Checks with real engines that randomly generated circuits compile to valid HCL and JSON, and that the HCL is
  * canonically formatted.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { emitJson } from "../../../src/compiler/emit/json.ts";
@@ -25,7 +25,7 @@ vi.setConfig({ testTimeout: 300_000 });
 const engines = findEngines();
 
 const ids = Array.from({ length: 20 }, (_, index) => index);
-const [texts] = fc.sample(fc.tuple(...ids.map(circuitFile)), 1) as [string[]];
+const [texts] = (await fc.sample(fc.tuple(...ids.map(circuitFile)), { numRuns: 1 })) as [string[]];
 
 const sources = (count = texts.length): readonly SourceFile[] => [
   new SourceFile("declarations.circuit.hcl", declarations),

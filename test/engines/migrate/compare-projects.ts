@@ -61,7 +61,7 @@ async function runAnsible(ansible: string, root: string, projects: readonly Test
     ANSIBLE_RUN_VARS_PLUGINS: "start",
     PYTHONDONTWRITEBYTECODE: "1",
   };
-  for (let rest = projects; rest.length > 0; ) {
+  for (let rest = projects; rest.length > 0;) {
     const { selection } = rest[0]!;
     const names = rest
       .filter((one) => one.selection === selection)

@@ -15,7 +15,7 @@ import AdmZip from "adm-zip";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { signChecksums, writeProviderRelease } from "../../../scripts/release/provider.mjs";
-import { readPackagedRuntime } from "../../support/packaged-node.ts";
+import { readRuntime } from "../../../scripts/release/runtime.mjs";
 import { type ProviderRegistry, startProviderRegistry } from "../../support/registry/provider-registry.ts";
 import { createSigningKey, type SigningKey } from "../../support/registry/signing-key.ts";
 import { compileDirectory } from "../compile-directory.ts";
@@ -38,11 +38,7 @@ beforeAll(async () => {
   release = join(root, "release");
   key = createSigningKey();
   const options = { directory: release, version: "1.2.3", program, thirdPartyLicences: "", sbom: "{}" };
-  signChecksums(
-    writeProviderRelease({ ...options, runtimes: [readPackagedRuntime()] }),
-    key.id,
-    key.environment,
-  );
+  signChecksums(writeProviderRelease({ ...options, runtimes: [readRuntime()] }), key.id, key.environment);
   registry = await startProviderRegistry(key);
   // The local transport needs the standard utilities, which can be in the same directory as Node.js.
   mkdirSync(join(root, "bin"));

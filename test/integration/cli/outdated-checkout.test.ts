@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleReusedProgram, type Program } from "../../support/program.ts";
@@ -94,7 +94,7 @@ const operation = fc.record({
   options: fc.constantFrom(undefined, "", "", "-allow-outdated"),
 });
 const count = Number(process.env.CONN3X_OUTDATED_SEQUENCES || 2);
-const sequences = fc.sample(fc.array(operation, { minLength: 14, maxLength: 14 }), {
+const sequences = await fc.sample(fc.array(operation, { minLength: 14, maxLength: 14 }), {
   seed: testSeed,
   numRuns: count,
 });

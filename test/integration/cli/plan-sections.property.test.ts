@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { renderSections } from "../../../src/cli/render/circuits/plan-sections.ts";
 import { createPlanListing } from "../../../src/cli/render/circuits/row-grouping.ts";
@@ -41,8 +41,8 @@ const plans = steps.map((all) =>
 );
 
 describe.each([80, 100, 120])("at %i columns", (width) => {
-  test("never exceeds the width", () => {
-    fc.assert(
+  test("never exceeds the width", async () => {
+    await fc.assert(
       fc.property(plans, (changes) => {
         const lines = render(changes, width).split("\n");
         expect(lines.filter((line) => displayWidth(line) > width)).toEqual([]);
@@ -51,9 +51,9 @@ describe.each([80, 100, 120])("at %i columns", (width) => {
     );
   });
 
-  test("keeps the text in order, and splits only a word that is longer than a line", () => {
+  test("keeps the text in order, and splits only a word that is longer than a line", async () => {
     const words = (text: string) => text.split(/:?\s+/).filter((each) => each !== "on");
-    fc.assert(
+    await fc.assert(
       fc.property(plans, (changes) => {
         const wrapped = words(render(changes, width));
         const whole = words(render(changes, Number.POSITIVE_INFINITY));
@@ -63,8 +63,8 @@ describe.each([80, 100, 120])("at %i columns", (width) => {
     );
   });
 
-  test("uses the table layout for every row or for none", () => {
-    fc.assert(
+  test("uses the table layout for every row or for none", async () => {
+    await fc.assert(
       fc.property(plans, (changes) => {
         const rows = render(changes, width).split("\n  + ").slice(1);
         const layouts = rows.map((row) => {

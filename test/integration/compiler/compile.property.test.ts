@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { emitJson } from "../../../src/compiler/emit/json.ts";
@@ -125,14 +125,14 @@ function collectRootNames(configuration: Configuration): ReadonlySet<string> {
 }
 
 describe("any valid circuit", () => {
-  const check = (property: (drawn: CircuitSpec, source: string) => void): void =>
+  const check = (property: (drawn: CircuitSpec, source: string) => void): Promise<void> =>
     fc.assert(
       fc.property(circuit, ({ drawn, text: source }) => property(drawn, source)),
       { numRuns: 50 },
     );
 
-  it("compiles without errors and produces the same output each time", () => {
-    check((_, source) => {
+  it("compiles without errors and produces the same output each time", async () => {
+    await check((_, source) => {
       const configuration = compile(source);
       expect(hasErrors(configuration.diagnostics)).toBe(false);
       expect(emitHcl(configuration)).toEqual(emitHcl(compile(source)));
@@ -140,15 +140,15 @@ describe("any valid circuit", () => {
     });
   });
 
-  it("compiles to expressions that use only names defined by OpenTofu", () => {
-    check((_, source) => {
+  it("compiles to expressions that use only names defined by OpenTofu", async () => {
+    await check((_, source) => {
       const allowed = new Set(["each", "local", "conn3x_file"]);
       expect([...collectRootNames(compile(source))].filter((name) => !allowed.has(name))).toEqual([]);
     });
   });
 
-  it("C8: makes each step depend on the previous step, and each handler on the last step and the previous handler", () => {
-    check(({ steps, handlers }, source) => {
+  it("C8: makes each step depend on the previous step, and each handler on the last step and the previous handler", async () => {
+    await check(({ steps, handlers }, source) => {
       const addresses = steps.map((step) => `conn3x_file.c__${step.name}`);
       const expected = [
         ...addresses.map((address, index) => [address, addresses.slice(Math.max(0, index - 1), index)]),
@@ -168,8 +168,8 @@ describe("any valid circuit", () => {
     });
   });
 
-  it("C6: compiles each handler to a resource on every host, with its arguments and the same login as a step", () => {
-    check(({ handlers }, source) => {
+  it("C6: compiles each handler to a resource on every host, with its arguments and the same login as a step", async () => {
+    await check(({ handlers }, source) => {
       const output = emitHcl(compile(source)).get("main.circuit.tf")!;
       const getBlockLines = (name: string): readonly string[] => {
         const [, body = ""] = output.split(`resource "conn3x_service_action" "c__${name}" {\n`);
@@ -187,8 +187,8 @@ describe("any valid circuit", () => {
     });
   });
 
-  it("C7: gives a handler one trigger for each step that notifies it, in order", () => {
-    check(({ steps, handlers }, source) => {
+  it("C7: gives a handler one trigger for each step that notifies it, in order", async () => {
+    await check(({ steps, handlers }, source) => {
       const output = emitHcl(compile(source)).get("main.circuit.tf")!;
       const reread = compile(output, "main.tf");
       handlers.forEach((handler, at) => {
@@ -217,8 +217,8 @@ describe("any valid circuit", () => {
     });
   });
 
-  it("produces canonically formatted HCL that declares the same resources and dependencies", () => {
-    check((_, source) => {
+  it("produces canonically formatted HCL that declares the same resources and dependencies", async () => {
+    await check((_, source) => {
       const configuration = compile(source);
       const output = emitHcl(configuration).get("main.circuit.tf")!;
       expect(formatText(output)).toBe(output);

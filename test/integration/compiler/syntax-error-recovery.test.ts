@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
@@ -78,9 +78,9 @@ const damage = fc
   });
 
 describe("a syntax error", () => {
-  it("causes no follow-up errors", () => {
+  it("causes no follow-up errors", async () => {
     expect(validSources.length).toBeGreaterThan(40);
-    fc.assert(
+    await fc.assert(
       fc.property(damage, (text) => {
         expect(findFollowUpErrors(text) ?? []).toEqual([]);
       }),

@@ -2,7 +2,7 @@
  * Tests the order and counts of rollouts with random hosts, batches, failures, facts and limits. Expected values are
  * derived only from the generated input.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../../../src/engine/testing/memory-project.ts";
 

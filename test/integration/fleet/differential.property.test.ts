@@ -1,5 +1,5 @@
 /** @module Compares sharded runs of random configurations with a single process. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareRuns, healthy, layouts, type Story, story } from "../../../src/fleet/testing/compare-runs.ts";
 

@@ -5,7 +5,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { testEngine } from "../../../src/engine/testing/engine.ts";
 import type { FakeHosts } from "../../../src/engine/testing/fake-provider.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
@@ -42,7 +42,7 @@ describe.each([
   const settings = (key: readonly string[], wanted: Plain | undefined) =>
     wanted === undefined ? { key, state: "absent" } : { key, value: wanted };
 
-  test("produces output that a strict parser for the older format version reads correctly after any sequence of edits", () => {
+  test("produces output that a strict parser for the older format version reads correctly after any sequence of edits", async () => {
     const edits = fc.array(fc.tuple(name, fc.option(value, { nil: undefined })), { maxLength: 8 });
     const property = fc.property(edits, (sequence) => {
       let text: string = start;
@@ -54,6 +54,6 @@ describe.each([
         expect(read(text), text).toEqual({ t: expected });
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 60 });
+    await fc.assert(property, { seed: 1, numRuns: 60 });
   });
 });

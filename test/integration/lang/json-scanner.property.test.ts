@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { JsonScanner } from "../../../src/values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../src/values/json/json-syntax-error.ts";
@@ -42,8 +42,8 @@ function tryNativeParse(text: string): { readonly value: unknown } | undefined {
 
 const anyIndent = fc.constantFrom(undefined, 2);
 
-test("parses valid JSON to the same value as JSON.parse", () => {
-  fc.assert(
+test("parses valid JSON to the same value as JSON.parse", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), anyIndent, (value, indent) => {
       const text = JSON.stringify(value, null, indent);
       expect(read(`  ${text}\n`)).toEqual(JSON.parse(text));
@@ -51,9 +51,9 @@ test("parses valid JSON to the same value as JSON.parse", () => {
   );
 });
 
-test("rejects exactly the input that JSON.parse rejects", () => {
+test("rejects exactly the input that JSON.parse rejects", async () => {
   const unit = fc.constantFrom(...'{}[]:,"\\ /ua10-.eE+', "true", "null", "\n", "\t", "\u0000", "\u00a0");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (text) => {
       const expected = tryNativeParse(text);
       if (expected === undefined) expect(() => read(text)).toThrow(JsonSyntaxError);
@@ -63,7 +63,7 @@ test("rejects exactly the input that JSON.parse rejects", () => {
   );
 });
 
-test("validates exactly the edited documents that JSON.parse accepts", () => {
+test("validates exactly the edited documents that JSON.parse accepts", async () => {
   const member = fc.oneof(
     fc.constantFrom(null, true, 'a"\\\n\u0001'),
     fc.string(),
@@ -71,7 +71,7 @@ test("validates exactly the edited documents that JSON.parse accepts", () => {
   );
   const inserted = fc.constantFrom("", ...'{}[]:,"\\ u0x\n\t');
   const edit = fc.record({ at: fc.nat(), removed: fc.nat(1), inserted });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(fc.string(), member), anyIndent, edit, (object, indent, change) => {
       const whole = JSON.stringify(object, null, indent);
       const at = change.at % whole.length;
@@ -95,8 +95,8 @@ test("validates an object with many members and a string with many escape sequen
   expect(new JsonScanner(text).validated().length).toBe(text.length);
 });
 
-test("stops at the end of a value when skipping it", () => {
-  fc.assert(
+test("stops at the end of a value when skipping it", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), anyIndent, (value, indent) => {
       const text = JSON.stringify(value, null, indent);
       const scanner = new JsonScanner(`${text} `);
@@ -107,9 +107,9 @@ test("stops at the end of a value when skipping it", () => {
   );
 });
 
-test("reads UTF-8 like a string, wherever a token crosses the end of the window", () => {
+test("reads UTF-8 like a string, wherever a token crosses the end of the window", async () => {
   const anyValue = fc.jsonValue({ stringUnit: "grapheme" });
-  fc.assert(
+  await fc.assert(
     fc.property(anyValue, anyIndent, fc.nat(60), fc.nat(3), (value, indent, inside, cut) => {
       const whole = JSON.stringify([value, value], null, indent);
       const text = " ".repeat(2 ** 16 - inside) + whole;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { formatText } from "../../../src/lang/hcl/format/format.ts";
@@ -22,8 +22,8 @@ const outlineNormalizedExpression = (expression: Expression): string =>
 const outlineNormalizedBody = (body: HclBody): string => outlineBody(normalizeTree(body) as HclBody);
 
 describe("properties", () => {
-  test("parses a printed expression back to an equivalent tree", () => {
-    fc.assert(
+  test("parses a printed expression back to an equivalent tree", async () => {
+    await fc.assert(
       fc.property(expressions, (expression) => {
         const { expression: parsed, diagnostics } = parseExpression(
           new SourceFile("test.hcl", `${printExpression(expression)}\n`),
@@ -35,8 +35,8 @@ describe("properties", () => {
     );
   });
 
-  test("prints a body in the canonical style and parses it back to an equivalent tree", () => {
-    fc.assert(
+  test("prints a body in the canonical style and parses it back to an equivalent tree", async () => {
+    await fc.assert(
       fc.property(bodies, (body) => {
         const text = printBody(body);
         const { body: parsed, diagnostics } = parseFile(new SourceFile("test.hcl", text));
@@ -48,13 +48,13 @@ describe("properties", () => {
     );
   });
 
-  test("formats arbitrary input idempotently and without crashing", () => {
+  test("formats arbitrary input idempotently and without crashing", async () => {
     const fragments = fc.constantFrom(
       ..."a 1 = { } [ ] ( ) \" ${ %{ ~} , . : ? + - ! < <<EOT\n EOT\n # \n if for in else endif \\ $ % \r\n /* */ ' ... =>".split(
         " ",
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fragments, { maxLength: 40 }), (pieces) => {
         const text = pieces.join(" ");
         const once = formatText(text);

@@ -6,11 +6,12 @@ import { spawn } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createMessageConnection, LSPErrorCodes, type MessageConnection } from "vscode-languageserver/node";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { bundleProgram } from "../../support/program.ts";
+import { sample } from "../../support/sample.ts";
 import { testSeed } from "../../support/seed.ts";
 
 const root = join(import.meta.dirname, "../../../examples");
@@ -129,7 +130,7 @@ test("answers every request in damaged copies", { timeout: 60_000 + copies * 200
     example: fc.constantFrom(...examples),
     edits: fc.array(edit, { minLength: 1, maxLength: 3 }),
   });
-  for (const { example, edits } of fc.sample(copy, { seed: testSeed, numRuns: copies, unbiased: true })) {
+  for (const { example, edits } of sample(copy, copies, testSeed)) {
     let { text } = example;
     const offsets = edits.map(({ at, removed, inserted }) => {
       const start = at % (text.length + 1);

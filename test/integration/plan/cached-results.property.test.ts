@@ -1,7 +1,7 @@
 /** @module Compares runs in which instances share their results to runs that compute everything for each instance. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { describeRun, readStateText } from "../../../src/engine/testing/describe-run.ts";
@@ -125,7 +125,7 @@ test("gives the same plans, diagnostics, states and hosts with and without share
       for (const action of await compareRuns(project, one)) seen.add(action);
     }
   });
-  const examples = [[mistakes.map((mistake) => ({ ...firstRound, mistake }))]];
-  await fc.assert(property, { numRuns: 12, examples, endOnFailure: true } as fc.Parameters<[Round[]]>);
+  const examples: [Round[]][] = [[mistakes.map((mistake) => ({ ...firstRound, mistake }))]];
+  await fc.assert(property, { numRuns: 12, examples, endOnFailure: true });
   expect([...seen].sort()).toEqual(["create", "delete", "error", "none", "replace", "update"]);
 });

@@ -1,6 +1,6 @@
 /** Tests that `drift` and `plan` agree with each other and with a model of which settings Conn3x manages. */
 import { chmodSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findDriftedInstances } from "../../../src/cli/render/drift.ts";
 import { type Plan, planHasChanges } from "../../../src/engine/index.ts";

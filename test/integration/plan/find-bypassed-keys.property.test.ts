@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { listLeftOut, type Plan } from "../../../src/engine/plan.ts";
 import type { RunOptions } from "../../../src/engine/run-options.ts";

@@ -28,7 +28,7 @@ describe("a provider that is started without Node.js on the PATH", () => {
     const { status, stdout } = spawnSync(program(), { env: { PATH: directory() }, encoding: "utf8" });
     expect([status, stdout]).toEqual([
       127,
-      "Conn3x's provider needs Node.js 20 or newer, and there is no node on the PATH\n",
+      "Conn3x's provider needs Node.js 26 or newer, and there is no node on the PATH\n",
     ]);
     const { PATH } = process.env;
     expect(spawnSync(program(), { env: { PATH }, encoding: "utf8" }).stderr).toContain("version 0.0.0");

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { raw } from "../../../src/host/shell/script.ts";

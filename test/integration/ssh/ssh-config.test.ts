@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lookUpHostConfig } from "../../../src/host/ssh/config/config-lookup.ts";
 import type { EffectiveLoginSettings } from "../../../src/host/ssh/config/effective-login-settings.ts";

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   aesMethod,
@@ -48,7 +48,7 @@ describe("state", () => {
       expect((await openStore(backend)).problem?.code, bytes.toString()).toBe("state-decryption-failed");
       expect(readFiles()).toEqual({ state: bytes.toString("latin1") });
     };
-    const [random] = fc.sample(masks, 1);
+    const [random] = await fc.sample(masks, { numRuns: 1 });
     for (const offset of original.keys()) {
       for (const mask of [1, random![offset]!]) await expectRejection(flip(original, offset, mask));
       if (offset > 0) await expectRejection(original.subarray(0, offset));

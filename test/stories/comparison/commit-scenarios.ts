@@ -16,7 +16,7 @@ async function observe(stage: Stage, deployment: Deployment): Promise<Observatio
   const { name } = findService(deployment);
   // nginx finishes a reload after the command has returned.
   let pages = await requestPages(stage.host, name);
-  for (let previous = {}; !isDeepStrictEqual(pages, previous); ) {
+  for (let previous = {}; !isDeepStrictEqual(pages, previous);) {
     await setTimeout(200);
     [previous, pages] = [pages, await requestPages(stage.host, name)];
   }

@@ -1,5 +1,6 @@
 /** @module Makes seeded choices. */
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { sample } from "../../support/sample.ts";
 
 export interface Random {
   /** Returns an integer from 0 to `limit - 1`. */
@@ -12,8 +13,8 @@ export interface Random {
 }
 
 export function createRandom(seed: number): Random {
-  const numbers = fc.sample(fc.infiniteStream(fc.nat()), { seed, numRuns: 1, unbiased: true })[0]!;
-  const below = (limit: number): number => numbers.next().value % limit;
+  const numbers = sample(fc.iterator(fc.nat(), { minLength: Infinity }), 1, seed)[0]!;
+  const below = (limit: number): number => numbers.next().value! % limit;
   let names = 0;
   return {
     below,

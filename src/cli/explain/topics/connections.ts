@@ -101,7 +101,7 @@ export const connections: ExplanationTopic = {
       example: hcl(`ssh {
   host_key_algorithms = "+ssh-rsa"
 }`),
-      notes: ['A host that offers only post-quantum key exchange requires `transport = "openssh"`.'],
+      notes: ['A host that offers only the sntrup761 key exchange requires `transport = "openssh"`.'],
     },
     {
       codes: ["ssh-config-setting-ignored"],

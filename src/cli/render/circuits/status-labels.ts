@@ -6,12 +6,7 @@ import type { ChangeApplyStatus, ChangeEffect } from "../../../engine/json/index
 
 /** The status shown for a resource instance in a plan, an apply result or a drift report. */
 export type InstanceDisplayStatus =
-  | ChangeEffect
-  | Exclude<ChangeApplyStatus, "done">
-  | "drifted"
-  | "pending"
-  | "gone"
-  | "unread";
+  ChangeEffect | Exclude<ChangeApplyStatus, "done"> | "drifted" | "pending" | "gone" | "unread";
 
 export interface StatusAppearance {
   readonly mark: string;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
@@ -22,9 +22,9 @@ const file = (host: string, path: string, content: string) =>
   change({ host, after: { id: path, path, content, revision: unknown }, decision: create });
 
 describe("Markdown escaping", () => {
-  test("escapes every special character outside code blocks", () => {
+  test("escapes every special character outside code blocks", async () => {
     const unit = fc.constantFrom(..."a1 _*`[]()<>&#@|\\~!-+.:\n\té\u001b\u202e");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit }), (text) => {
         const written = escapeMarkdown(text);
         expect(written).toMatch(/^(?:[\p{L}\p{N} ,;'"%/=()]|&#\d+;)*$/u);
@@ -34,8 +34,8 @@ describe("Markdown escaping", () => {
     );
   });
 
-  test("chooses a code fence that the content cannot close", () => {
-    fc.assert(
+  test("chooses a code fence that the content cannot close", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: fc.constantFrom("`", " ", "a", "\n") })), (lines) => {
         const [first, ...rest] = renderCodeBlock(lines, "diff").trimEnd().split("\n");
         const fence = /^`+/.exec(first!)![0];

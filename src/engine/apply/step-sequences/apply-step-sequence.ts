@@ -42,7 +42,7 @@ export async function applyStepSequence(
 ): Promise<void> {
   const share = Math.max(1, Math.floor(context.parallelism / hosts));
   let ahead = maxBatchSize;
-  for (let next = 0; next < instances.length; ) {
+  for (let next = 0; next < instances.length;) {
     const { sent, left } = await sendBatch(
       context,
       takeUnblocked(context, instances.slice(next, next + ahead)),

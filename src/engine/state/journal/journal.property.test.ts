@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { journalPath } from "../../../platform/files/state-paths.ts";
 import type { InstanceKey } from "../../../values/address.ts";
@@ -86,12 +86,12 @@ test("recovers exactly the complete entries of a journal that is truncated at an
   }
 });
 
-test("rejects a truncated state file", () => {
+test("rejects a truncated state file", async () => {
   const text = readFileSync(
     new URL("../../testing/fixtures/opentofu-1.12.tfstate", import.meta.url),
     "utf8",
   ).trimEnd();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: text.length - 1 }), (length) => {
       expect(readState(text.slice(0, length), "terraform.tfstate").problem).toBeDefined();
     }),

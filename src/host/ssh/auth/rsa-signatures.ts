@@ -60,7 +60,7 @@ export function rsaBits(key: Buffer): number | undefined {
 
 /** Yields the length-prefixed fields of a buffer in SSH wire format. */
 function* readWireFields(data: Buffer): Generator<Buffer> {
-  for (let at = 0; at + 4 <= data.length; ) {
+  for (let at = 0; at + 4 <= data.length;) {
     const end = at + 4 + data.readUInt32BE(at);
     if (end > data.length) return;
     yield data.subarray(at + 4, end);

@@ -8,11 +8,7 @@ import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
 /** A category of SSH algorithms. Each name corresponds to an SSH connection setting, such as `ciphers`. */
 export type SshAlgorithmCategory =
-  | "hostKeyAlgorithms"
-  | "kexAlgorithms"
-  | "ciphers"
-  | "macs"
-  | "pubkeyAcceptedAlgorithms";
+  "hostKeyAlgorithms" | "kexAlgorithms" | "ciphers" | "macs" | "pubkeyAcceptedAlgorithms";
 
 /** The algorithms that a connection may use. Each list is in order of preference. */
 export interface SshAlgorithmPreferences extends Readonly<Record<SshAlgorithmCategory, readonly string[]>> {
@@ -59,6 +55,8 @@ const supportedAlgorithms: Readonly<Record<SshAlgorithmCategory, SshAlgorithmsBy
   pubkeyAcceptedAlgorithms: keyAlgorithms,
   kexAlgorithms: {
     safe: [
+      // It is slower than the next one, but also protects recorded traffic against a quantum computer.
+      "mlkem768x25519-sha256",
       "curve25519-sha256",
       "curve25519-sha256@libssh.org",
       "ecdh-sha2-nistp256",

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createFetchResponseParser, type FetchedPath } from "./fetch-response.ts";
 
@@ -29,7 +29,7 @@ function open(pattern = "/var/log", maxBytes = 1000) {
   return { events, push, isComplete: parser.isComplete, received: () => content };
 }
 
-test("reports the same entries wherever the response is split", () => {
+test("reports the same entries wherever the response is split", async () => {
   const binary = `\0\xff\r\n${token.slice(0, -1)}`;
   const response = [
     entry("/var/log", "directory"),
@@ -38,7 +38,7 @@ test("reports the same entries wherever the response is split", () => {
     entry("/var/log/c", "file") + entry("half", "failed"),
     entry("", "done"),
   ].join("");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: response.length }), (size) => {
       const { events, push, isComplete } = open();
       for (let at = 0; at < response.length; at += size) push(response.slice(at, at + size));

@@ -143,7 +143,7 @@ export function createChannelPool(
     kind: SshChannelLifetime,
     ...request: Parameters<ChannelOpener>
   ): Promise<LoginChannel> => {
-    for (let retriesLeft = maxRetries; ; ) {
+    for (let retriesLeft = maxRetries; ;) {
       const link = findFreeLink();
       if (!link) {
         // All channels are in use. A command can wait for another running command to free one. If there is nothing to

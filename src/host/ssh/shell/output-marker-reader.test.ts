@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createMarkReader } from "./output-marker-reader.ts";
 
@@ -44,12 +44,12 @@ describe("createMarkReader", () => {
     expect(read(Buffer.from("conn3x-0011aab!"), [7, 7])).toEqual({ marks: [], rest: "conn3x-0011aab!" });
   });
 
-  it("returns the same marks regardless of chunk boundaries", () => {
+  it("returns the same marks regardless of chunk boundaries", async () => {
     const content = fc.oneof(
       fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes).toString("latin1")),
       fc.constantFrom("conn3x-", "conn3x-0011aab", "\n", "conn3x-conn3x-0011", ""),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(content, { maxLength: 6 }), fc.array(fc.nat({ max: 20 })), (contents, pieces) => {
         const stream = contents.map((text, i) => `${text}${token}-e${i}-0\n`).join("");
         expect(read(Buffer.from(stream, "latin1"), pieces)).toEqual({

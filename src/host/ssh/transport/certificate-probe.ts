@@ -93,7 +93,7 @@ function preferCertificates(client: ssh2.Client): void {
 function findCertificate(received: Buffer): Buffer | undefined {
   const version = /(?<=^|\n)SSH-[^\n]*\n/.exec(received.toString("latin1"));
   if (version === null) return undefined;
-  for (let start = version.index + version[0].length; start + 4 <= received.length; ) {
+  for (let start = version.index + version[0].length; start + 4 <= received.length;) {
     const end = start + 4 + received.readUInt32BE(start);
     if (end > received.length) break;
     const payload = received.subarray(start + 5, end);

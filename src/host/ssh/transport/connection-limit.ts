@@ -80,7 +80,7 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
   async function connect(login: SshLoginSettings, signal: AbortSignal): Promise<Connection> {
     const isSocket = login.transport === undefined || login.transport === "ssh2";
     const cost = isSocket && !login.proxyCommand && !login.execCommand ? socketCost : processCost;
-    for (const end = Date.now() + maxWaitMs; ; ) {
+    for (const end = Date.now() + maxWaitMs; ;) {
       await reserve(cost, signal);
       try {
         const connection = await transport.connect(login, signal);

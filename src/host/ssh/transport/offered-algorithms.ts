@@ -131,11 +131,9 @@ export function algorithmMismatchError(
     "algorithms",
     host,
     `${host} supports none of the allowed ${description}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
-    offers.some((name) => /^(?:mlkem|sntrup)/.test(name))
-      ? 'The built-in client has no post-quantum key exchange. Set transport = "openssh", which needs OpenSSH 9.9 or later on this machine for ML-KEM.'
-      : weak.length > 0
-        ? `The host offers weak algorithms. Upgrade or reconfigure sshd on the host. To allow a weak algorithm temporarily, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh settings of this host.`
-        : 'Try transport = "openssh", which may support one of the algorithms that the host offers.',
+    weak.length > 0
+      ? `The host offers weak algorithms. Upgrade or reconfigure sshd on the host. To allow a weak algorithm temporarily, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh settings of this host.`
+      : 'Try transport = "openssh", which may support one of the algorithms that the host offers.',
     false,
     { cause: error },
   );

@@ -129,7 +129,7 @@ async function logInWithRetries(
   const log = report && ((text: string): void => report({ host: hostLogName(login), kind: "login", text }));
   const deadline = Date.now() + toTimerDelay(login.connectTimeout);
   const rounds = [...keyTypeRounds(login)];
-  for (let attempts = 1; ; ) {
+  for (let attempts = 1; ;) {
     try {
       return await logIn(login, {
         open,

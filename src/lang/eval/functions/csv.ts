@@ -12,7 +12,7 @@ export function parseCsv(text: string): readonly (readonly string[])[] | Functio
   const field = /(?:"((?:[^"]|"")*)"|([^",\n]*))(,|\n|$)/y;
   let record: string[] = [];
   let line = 1;
-  for (let at = 0; at < source.length; ) {
+  for (let at = 0; at < source.length;) {
     if (record.length === 0 && source[at] === "\n") {
       at++;
       line++;

@@ -132,7 +132,7 @@ function textencodebase64(value: string, encoding: string): string | FunctionErr
   const charset = findCharset(encoding);
   if (typeof charset !== "string") return functionError(charset.error, 1);
   return (
-    encodeInCharset(value, charset)?.toString("base64") ??
+    encodeInCharset(value, charset)?.toBase64() ??
     functionError(`the given string contains characters that cannot be represented in ${encoding}`, 0)
   );
 }

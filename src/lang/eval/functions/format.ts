@@ -39,7 +39,7 @@ function formatText(format: string, args: readonly Value[]): string | FunctionEr
   let result = "";
   let next = 0;
   let used = 0;
-  for (let at = 0; at < format.length; ) {
+  for (let at = 0; at < format.length;) {
     const percent = format.indexOf("%", at);
     if (percent === -1) {
       result += format.slice(at);

@@ -80,7 +80,7 @@ function indent(lines: readonly TokenLine[]): void {
     const heredoc = lead.findIndex((token) => token.kind === TokenKind.OpenHeredoc);
     const change =
       countOpenBrackets(heredoc === -1 ? lead : lead.slice(0, heredoc)) + countOpenBrackets(assign);
-    for (let closed = -change; closed > 0 && steps.length > 0; ) {
+    for (let closed = -change; closed > 0 && steps.length > 0;) {
       const step = steps.pop()!;
       if (closed < step) steps.push(step - closed);
       closed -= step;

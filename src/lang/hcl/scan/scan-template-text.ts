@@ -74,10 +74,7 @@ function quotedTextEnd(text: string, start: number): number {
  */
 function scanBrokenLine(s: Scanner): void {
   let end = s.at;
-  for (
-    let char = s.text.charCodeAt(end);
-    char === charCodes.lineFeed || char === charCodes.carriageReturn;
-  ) {
+  for (let char = s.text.charCodeAt(end); char === charCodes.lineFeed || char === charCodes.carriageReturn;) {
     char = s.text.charCodeAt(++end);
   }
   if (continuesQuote(s.text, end)) {

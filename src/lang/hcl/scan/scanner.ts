@@ -33,10 +33,7 @@ export interface HeredocNestingLevel {
  * template file.
  */
 export type ScannerNestingLevel =
-  | CodeNestingLevel
-  | HeredocNestingLevel
-  | { readonly kind: "quoted" }
-  | { readonly kind: "template" };
+  CodeNestingLevel | HeredocNestingLevel | { readonly kind: "quoted" } | { readonly kind: "template" };
 
 export interface Scanner {
   readonly text: string;

@@ -59,7 +59,7 @@ function createRandom(seed: Value): (limit: bigint) => bigint {
   const words = generateWords(toWords(seed));
   return (limit) => {
     if (limit <= 0n) fail("There is nothing to choose from.");
-    for (const bits = countBits(limit); ; ) {
+    for (const bits = countBits(limit); ;) {
       let value = 0n;
       for (let shift = 0; shift < bits; shift += 32)
         value |= BigInt(words.next().value >>> Math.max(32 - (bits - shift), 0)) << BigInt(shift);

@@ -65,7 +65,7 @@ export class IntegerSet {
     const hash = item % (2n ** 61n - 1n);
     let perturbation = BigInt.asUintN(64, hash === -1n ? -2n : hash);
     let reusable: number | undefined;
-    for (let start = Number(perturbation & BigInt(mask)); ; ) {
+    for (let start = Number(perturbation & BigInt(mask)); ;) {
       spend(16);
       for (let i = start; i <= (start + 9 <= mask ? start + 9 : start); i++) {
         if (this.slots[i] === item) return i;

@@ -30,7 +30,7 @@ export function* findMatches(pattern: Pattern, subject: string, mode = "search")
   const matcher = new Matcher(subject);
   let previousEnd = 0;
   let mustAdvance = false;
-  for (let start = 0; start <= (mode === "search" ? matcher.text.length : 0); ) {
+  for (let start = 0; start <= (mode === "search" ? matcher.text.length : 0);) {
     let end = start;
     const isMatch = matcher.run(pattern.root, start, (index) => {
       end = index;

@@ -163,7 +163,7 @@ export class ExpressionParser {
   private parseArithmetic(level: number): Expression {
     const operators = arithmetic[level];
     if (operators) return this.parseChain(operators, () => this.parseArithmetic(level + 1));
-    for (let node = this.parseUnary(); ; ) {
+    for (let node = this.parseUnary(); ;) {
       if (this.accept("|")) node = this.parseFilter(node);
       else if (this.acceptOperator(["is"])) node = this.parseTest(node);
       else if (this.acceptOperator(["("]))
@@ -235,7 +235,7 @@ export class ExpressionParser {
   }
 
   private parsePostfix(primary: Expression): Expression {
-    for (let object = primary; ; ) {
+    for (let object = primary; ;) {
       const { line } = this.token;
       const operator = this.acceptOperator([".", "[", "("]);
       if (!operator) return object;

@@ -139,7 +139,7 @@ class TemplateParser {
 
   private parseIf(opening: ExpressionParser, line: number): Statement {
     const branches: { condition: Expression; body: Statement[] }[] = [];
-    for (let current = opening; ; ) {
+    for (let current = opening; ;) {
       const condition = current.parseTuple(false);
       const { body, ending, tag } = this.parseSection(current, ["elif", "else", "endif"], line);
       branches.push({ condition, body });

@@ -79,7 +79,7 @@ class Lexer {
   /** Reads tokens up to the closing delimiter, or without a delimiter up to the end of the source. */
   readTokens(closing: RegExp | undefined, literalBackslashes: boolean): Token[] {
     const tokens: Token[] = [];
-    for (let depth = 0; ; ) {
+    for (let depth = 0; ;) {
       this.skipWhitespace();
       const isAtEnd = this.position === this.source.length;
       if (closing ? depth <= 0 && this.find(closing) : isAtEnd) break;

@@ -14,7 +14,7 @@ interface DerSequence {
 /** Parses consecutive DER elements and returns the ASN.1 SEQUENCEs among them. Parsing stops at an invalid length. */
 function listSequences(der: Buffer): readonly DerSequence[] {
   const sequences: DerSequence[] = [];
-  for (let rest = der; rest.length >= 2; ) {
+  for (let rest = der; rest.length >= 2;) {
     const isLong = rest[1]! >= 0x80;
     const start = isLong ? 2 + (rest[1]! & 0x7f) : 2;
     if (isLong && (start === 2 || start > Math.min(6, rest.length))) break;

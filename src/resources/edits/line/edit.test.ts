@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { measureCpuSeconds } from "../../../../test/support/timing.ts";
 import { joinLines, splitLines } from "../../framework/text/lines.ts";
@@ -167,21 +167,21 @@ describe("removeUnwantedLines", () => {
 describe("properties", () => {
   const bytes = fc.array(fc.constantFrom(0x61, 0x62, 0x0a, 0x0d, 0x00, 0xff), { maxLength: 30 });
 
-  test("reproduces the original bytes after splitting and joining lines", () => {
-    fc.assert(
+  test("reproduces the original bytes after splitting and joining lines", async () => {
+    await fc.assert(
       fc.property(bytes, (content) => {
         expect(joinLines(splitLines(Buffer.from(content)))).toEqual(Buffer.from(content));
       }),
     );
   });
 
-  test("does not add the line again on a second edit", () => {
+  test("does not add the line again on a second edit", async () => {
     const settings = fc.record({
       line: fc.constantFrom("a", "ab", "", "b=1"),
       regexp: fc.constantFrom(null, "^a", "b$", "z"),
       insert_after: fc.constantFrom(null, "^b", "EOF"),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, settings, (content, chosen) => {
         const once = withLine(Buffer.from(content), lineSettings(chosen), undefined);
         const again = withLine(once, lineSettings(chosen), undefined);

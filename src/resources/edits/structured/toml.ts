@@ -132,7 +132,7 @@ function insert(
  * at a time, starting with the last header.
  */
 function remove(text: string, key: DocumentKeyPath): string {
-  for (let rest = text; ; ) {
+  for (let rest = text; ;) {
     const shorter = removeOne(rest, key);
     if (shorter === undefined) return rest;
     rest = shorter;

@@ -17,8 +17,7 @@ export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Igno
  * only with `mayBeHuge`, because its size otherwise shows that it has the wrong content.
  */
 export type PathQueryKey =
-  | readonly [path: string, follow: boolean]
-  | readonly [path: string, follow: boolean, mayBeHuge: true];
+  readonly [path: string, follow: boolean] | readonly [path: string, follow: boolean, mayBeHuge: true];
 
 /** The smallest size in bytes that has nine digits, which `c3x_hash_if_useful` tests for. */
 export const hugeFileBytes = 100_000_000;

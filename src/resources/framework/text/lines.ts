@@ -28,7 +28,7 @@ export const splitText = (content: Buffer): readonly TextLine[] =>
 
 export function splitLines(content: Buffer): readonly TextLine[] {
   const lines: TextLine[] = [];
-  for (let start = 0; start < content.length; ) {
+  for (let start = 0; start < content.length;) {
     const newline = content.indexOf(0x0a, start);
     const stop = newline < 0 ? content.length : newline;
     const carriage = newline > start && content[newline - 1] === 0x0d;

@@ -1,7 +1,8 @@
 /** @module The faults that a fleet must survive, and a seeded schedule of them. */
 import { setTimeout as delay } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FaultProxy } from "../../../../src/host/ssh/testing/fault-proxy.ts";
+import { sample } from "../../../support/sample.ts";
 import type { FleetServers, TestWorker } from "../worker-fixture.ts";
 
 export interface FaultTargets {
@@ -71,9 +72,7 @@ export function generateCases(
   const fraction = fc.nat(999).map((value) => value / 1000);
   const trigger = fc.constantFrom("activity", "activity", "activity", "command", "slow command");
   const point = fc.record({ trigger, position: fraction, offset: fraction, length: fraction });
-  return fc
-    .sample(point, { seed, numRuns: count, unbiased: true })
-    .map((one, index) => ({ fault: names[index % names.length]!, ...one }));
+  return sample(point, count, seed).map((one, index) => ({ fault: names[index % names.length]!, ...one }));
 }
 
 /** Returns the process groups of a worker's running child processes, as negative IDs. */

@@ -117,8 +117,7 @@ const replaced = new Map<string, { readonly original: string | undefined; users:
  * other programs do not inherit them.
  */
 async function withSdkVariables<T>({ variables }: CredentialSettings, work: () => Promise<T>): Promise<T> {
-  // The bundled SDK supports Node.js 20, so its warning about later releases does not concern users.
-  const all = Object.entries({ ...variables, AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED: "true" });
+  const all = Object.entries(variables);
   for (const [name, value] of all) {
     const entry = replaced.get(name) ?? { original: process.env[name], users: 0 };
     replaced.set(name, entry);

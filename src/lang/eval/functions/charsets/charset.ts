@@ -21,7 +21,7 @@ export function findCharset(encoding: string): string | { readonly error: string
 }
 
 /** Encodes a string, or returns undefined if the encoding lacks one of its characters. */
-export function encodeInCharset(text: string, charset: string): Buffer | undefined {
+export function encodeInCharset(text: string, charset: string): Uint8Array | undefined {
   // OpenTofu writes UTF-16 as big-endian, and the library as little-endian.
   if (charset === "utf-16") return encodeInCharset(`\ufeff${text}`, "utf-16be");
   const bytes = loadIconv().encode(text, charset);
@@ -35,5 +35,5 @@ export function decodeFromCharset(bytes: Uint8Array, charset: string): string {
   if (charset === "utf-16")
     return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-16be").decode(bytes);
   if (charset.startsWith("utf-")) return new TextDecoder(charset, { ignoreBOM: true }).decode(bytes);
-  return loadIconv().decode(Buffer.from(bytes), charset, { stripBOM: false });
+  return loadIconv().decode(bytes, charset, { stripBOM: false });
 }

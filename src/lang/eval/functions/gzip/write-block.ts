@@ -104,7 +104,7 @@ function encodeWithDynamicCodes(symbols: readonly DeflateSymbol[]): BitField[] {
 /** Encodes code lengths with the repetition symbols 16, 17 and 18 of section 3.2.7. */
 function toRunSymbols(lengths: readonly number[]): readonly DeflateSymbol[] {
   const symbols: DeflateSymbol[] = [];
-  for (let at = 0; at < lengths.length; ) {
+  for (let at = 0; at < lengths.length;) {
     const length = lengths[at]!;
     const longestRun = length === 0 ? 138 : lengths[at - 1] === length ? 6 : 1;
     let run = 1;
