@@ -11,8 +11,18 @@ const roundTrip = <T>(data: T, files?: ReadonlyMap<string, SourceFile>): T =>
   decodeGraph<T>(encodeGraph(data), files);
 
 test("restores plain data", async () => {
-  const options = { withMap: true, withSet: true, values: [fc.string(), fc.integer(), fc.boolean()] };
-  await fc.assert(fc.property(fc.anything(options), (data) => void expect(roundTrip(data)).toEqual(data)));
+  const leaf = fc.oneof(fc.string(), fc.integer(), fc.boolean());
+  const { tree } = fc.letrec((tie) => ({
+    tree: fc.oneof(
+      { maxDepth: 3 },
+      leaf,
+      fc.set(leaf),
+      fc.array(tie("tree")),
+      fc.dictionary(fc.string(), tie("tree")),
+      fc.map(leaf, tie("tree")),
+    ),
+  }));
+  await fc.assert(fc.property(tree, (data) => void expect(roundTrip(data)).toEqual(data)));
   const data = [undefined, null, "1", 1, new Date(5), Buffer.from([0, 255]), { absent: undefined }];
   expect(roundTrip(data)).toStrictEqual(data);
 });

@@ -3,7 +3,7 @@
  *
  * The JSON is a table of nodes that refer to each other by position. Equal nodes are stored once and are also shared
  * after decoding, which matters because the instances of a step differ in only a few attributes. The decoded data must
- * therefore not be modified. Equal data always gives the same text.
+ * therefore not be modified, and a map or set cannot distinguish equal objects as keys. Equal data always gives the same text.
  */
 import { SourceFile } from "../../diagnostics/source.ts";
 import { BigFloat } from "../../values/big-float.ts";
