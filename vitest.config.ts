@@ -113,6 +113,6 @@ export default defineConfig({
       reporter: ["text-summary", "html"],
     },
     sequence: { sequencer: LongestFirstSequencer },
-    projects: projects.map((test) => ({ plugins: [viteShellText], test })),
+    projects: projects.map((test) => ({ extends: false, plugins: [viteShellText], test })),
   },
 });

@@ -215,7 +215,7 @@ export async function buildCli(directory, version, plugins = []) {
         "conn3x-analyzer": "src/analyzers/loaders/script-host.ts",
         "conn3x-typescript": "src/analyzers/loaders/typescript-hooks.ts",
         "conn3x-cel": "src/analyzers/loaders/cel-library.ts",
-        "conn3x-charsets": "node_modules/iconv-lite/dist/lib/index-node.js",
+        "conn3x-charsets": "node_modules/iconv-lite/lib/index.js",
       },
       outdir: directory,
       outExtension: { ".js": ".cjs" },

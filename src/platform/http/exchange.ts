@@ -28,7 +28,7 @@ export async function exchange(
   const proxy = selectProxy(request.url, options.proxy ?? readProxySettings(process.env));
   const finished = new AbortController();
   try {
-    const sent = await openRequest(request, options, proxy, finished.signal);
+    const sent = openRequest(request, options, proxy, finished.signal);
     return await readResponse(sent, request, options, deadline, proxy, finished.signal);
   } catch (error) {
     const [first] = error instanceof AggregateError ? (error.errors as readonly unknown[]) : [];
@@ -48,12 +48,12 @@ const loginHeader = (name: string, { username, password }: URL): Record<string, 
     : { [name]: basicAuthorization(percentDecode(username), percentDecode(password)) };
 
 /** Starts a request. Aborting `finished` closes the connection to a proxy that has not yet opened the tunnel. */
-async function openRequest(
+function openRequest(
   { method, url, headers: given, body }: HttpRequest,
   { tls = {}, idleTimeout: timeout = defaultIdleTimeout, reusesConnections }: HttpOptions,
   proxy: URL | undefined,
   finished: AbortSignal,
-): Promise<ClientRequest> {
+): ClientRequest {
   // Node treats header names as case-insensitive, so a later entry replaces an earlier one.
   const headers = {
     Host: url.host,
@@ -66,7 +66,7 @@ async function openRequest(
     const direct = reusesConnections ? reusingAgents.https : false;
     return httpsRequest(url.origin, {
       ...common,
-      agent: proxy === undefined ? direct : await createTunnelAgent(proxy, timeout, finished),
+      agent: proxy === undefined ? direct : createTunnelAgent(proxy, finished),
       rejectUnauthorized: !tls.skipsVerification,
       ca: tls.ca,
       cert: tls.certificate,
@@ -89,14 +89,21 @@ async function openRequest(
   return httpsRequest(proxy.origin, { ...forwarded, servername: isIP(proxyName) === 0 ? proxyName : "" });
 }
 
-async function createTunnelAgent(proxy: URL, timeout: number, signal: AbortSignal): Promise<HttpAgent> {
-  const { HttpsProxyAgent } = await import("https-proxy-agent");
-  // The library logs the URL if DEBUG is set, so the login is passed as a header.
-  return new HttpsProxyAgent(proxy.origin, {
-    headers: loginHeader("Proxy-Authorization", proxy),
-    timeout,
-    signal,
+/** An agent that opens one tunnel. Node's own would leave an unfinished tunnel open after its request has been destroyed. */
+function createTunnelAgent(proxy: URL, finished: AbortSignal): HttpsAgent {
+  const [username, password] = [proxy.username, proxy.password].map((part) =>
+    encodeURIComponent(percentDecode(part)),
+  );
+  const agent = new HttpsAgent({
+    proxyEnv: { https_proxy: Object.assign(new URL(proxy), { username, password }).href },
   });
+  const connect = agent.createConnection.bind(agent);
+  agent.createConnection = (...args) => {
+    const socket = connect(...args);
+    finished.addEventListener("abort", () => socket?.destroy());
+    return socket;
+  };
+  return agent;
 }
 
 function readResponse(
@@ -124,10 +131,6 @@ function readResponse(
       clearTimeout(timer);
       signal?.removeEventListener("abort", cancel);
     });
-    // The agent would otherwise present the proxy's refusal as the response of the server.
-    sent.on("proxyConnect", ({ statusCode }: { statusCode: number }) => {
-      if (statusCode !== 200) reject(proxyError(proxy!, statusCode));
-    });
     sent.on("response", (response) => {
       const { statusCode: status = 0, headers } = response;
       response.on("error", reject);
@@ -146,7 +149,10 @@ function readResponse(
       return response.on("end", () => resolve({ status, headers, body: Buffer.concat(parts) }));
     });
     sent.on("timeout", () => fail(new HttpError("the server did not respond in time", "ETIMEDOUT")));
-    sent.on("error", reject);
+    // Node's message for a failed tunnel may contain the login of the proxy.
+    sent.on("error", (error: NodeJS.ErrnoException & { statusCode?: number }) =>
+      reject(error.code === "ERR_PROXY_TUNNEL" ? proxyError(proxy!, error.statusCode) : error),
+    );
     if (signal?.aborted) cancel();
     else sent.end(body);
   });
@@ -155,7 +161,9 @@ function readResponse(
 const formatSize = (bytes: number): string =>
   bytes % 2 ** 20 === 0 ? `${bytes / 2 ** 20} MiB` : `${bytes} bytes`;
 
-function proxyError({ origin }: URL, status: number): HttpError {
+function proxyError({ origin }: URL, status: number | undefined): HttpError {
+  if (!status)
+    return new HttpError(`the proxy ${origin} did not open a connection to the server`, "PROXY_FAILED");
   if (status >= 500)
     return new HttpError(
       `the proxy ${origin} failed to reach the server (HTTP status ${status})`,

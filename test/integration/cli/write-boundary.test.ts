@@ -103,7 +103,7 @@ test.each(attacks)("does not write outside the checkout through %s", async (_, c
     "../outside/backend.json": "{}",
     "../outside/state": state,
     "../outside/.state.journal": journal,
-    "../outside/module/m.circuit.hcl": circuit(motd()),
+    "../outside/module/m.circuit.hcl": circuit(`concurrent = true\n${motd()}`),
     "main.circuit.hcl": circuit(motd()),
     ...files(),
   });

@@ -28,6 +28,12 @@ function resolveWithOpenSsh(kind: SshAlgorithmCategory, text: string): readonly 
     .filter((name) => known.includes(name));
 }
 
+/** Omits the key exchanges that the installed OpenSSH does not have yet. */
+function resolveComparable(kind: SshAlgorithmCategory, text: string | undefined): readonly string[] {
+  const known = execFileSync("ssh", ["-Q", "kex"], { encoding: "utf8" }).split("\n");
+  return resolveAlgorithms(kind, text).filter((name) => kind !== "kexAlgorithms" || known.includes(name));
+}
+
 describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves algorithm lists like OpenSSH", () => {
   it.each<[SshAlgorithmCategory, string]>([
     ["ciphers", "aes128-cbc,aes256-ctr"],
@@ -43,7 +49,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves algorith
     ["pubkeyAcceptedAlgorithms", "-ecdsa*"],
     ["macs", "hmac-sha2-512,hmac-sha1"],
   ])("%s=%s", (kind, text) => {
-    const ours = resolveAlgorithms(kind, text);
+    const ours = resolveComparable(kind, text);
     const theirs = resolveWithOpenSsh(kind, text);
     // The lists are sorted because OpenSSH has a different default order.
     if (/^[-+]/.test(text)) expect([...ours].sort()).toEqual([...theirs].sort());
@@ -54,7 +60,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves algorith
 
   it.each(algorithmKinds)("defaults %s to OpenSSH's list without SHA-1", (kind) => {
     const theirs = resolveWithOpenSsh(kind, "-nothing").filter((name) => !/sha1/.test(name));
-    expect([...resolveAlgorithms(kind, undefined)].sort()).toEqual([...theirs].sort());
+    expect([...resolveComparable(kind, undefined)].sort()).toEqual([...theirs].sort());
     expect(resolveAlgorithms(kind, undefined).filter((name) => isWeak(kind, name))).toEqual([]);
   });
 });
