@@ -2,6 +2,8 @@
  * @module Compares the encoding and decoding functions with OpenTofu's, using generated arguments. A difference would
  * rewrite files when a user switches engines. Set `CONN3X_TEST_SEED` to try other arguments.
  */
+
+import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { encodingFunctions } from "../../../src/lang/eval/functions/encoding.ts";
@@ -12,8 +14,16 @@ import { generatedCalls, longGzipCall } from "../../differential/generated-calls
 import { sample } from "../../support/sample.ts";
 import { testSeed } from "../../support/seed.ts";
 import { findEngines } from "../engine.ts";
+import { programCache } from "../programs.ts";
 
 const tofu = findEngines().find(({ name }) => name === "tofu");
+
+/** The output of gzip depends on the version of Go, so the reference is a released program and not a build from source. */
+const releasedTofu = {
+  name: "tofu",
+  program: join(programCache, "opentofu-1.11.5/bin/tofu"),
+  version: "1.11.5",
+} as const;
 
 const decodeResult = (result: string): string =>
   result === failure ? result : Buffer.from(result.slice(1, -1), "base64").toString();
@@ -22,7 +32,7 @@ function compareCalls(samples: readonly string[]): void {
   const calls = [...new Set(samples)];
   // Base64 keeps the console's own quoting rules out of the comparison.
   const expressions = calls.map((call) => `base64encode(jsonencode(${call}))`);
-  const expected = openConsole(tofu!)
+  const expected = openConsole(calls[0]!.startsWith("base64gzip(") ? releasedTofu : tofu!)
     .evaluate(expressions, "", () => true)
     .map(decodeResult);
   const differences = calls
