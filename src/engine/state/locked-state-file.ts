@@ -18,6 +18,9 @@ import { canLockFiles, openLocked } from "../../platform/process/record-lock.ts"
 /** The content of a deleted state file. It is not JSON, so a process that was waiting for that file stops. */
 const deletedFileNotice = "Conn3x replaced this state file. Run the command again.\n";
 
+/** The locks that have not been released. The garbage collector would close their files, which is a fatal error. */
+const held = new Set<LockedStateFile>();
+
 export class LockedStateFile {
   readonly #path: string;
   #file: FileHandle;
@@ -28,6 +31,7 @@ export class LockedStateFile {
     this.#path = path;
     this.#file = file;
     this.#isPlaceholder = isPlaceholder;
+    held.add(this);
   }
 
   /**
@@ -101,6 +105,7 @@ export class LockedStateFile {
       this.#isPlaceholder && (await isAtPath(this.#file, this.#path)) && (await this.#file.stat()).size === 0;
     if (isUnused) await succeeds(rm(this.#path));
     await closeFile(this.#file);
+    held.delete(this);
   }
 }
 

@@ -400,10 +400,14 @@ describe("a private key that cannot sign", () => {
           ? offer.accept()
           : offer.reject(["publickey", "password"]),
     });
-    const jwk = generateKeyPairSync("rsa", { modulusLength: 3072 }).privateKey.export({ format: "jwk" });
+    const key = generateKeyPairSync("rsa", { modulusLength: 3072 }).privateKey;
+    const [der, modulus] = [
+      key.export({ format: "der", type: "pkcs1" }),
+      Buffer.from(key.export({ format: "jwk" }).n!, "base64url"),
+    ];
     // OpenSSL loads a key with an even modulus, but fails to sign with it.
-    const modulus = Buffer.from(jwk.n!, "base64url").fill(0, 383);
-    const damaged = createPrivateKey({ key: { ...jwk, n: modulus.toString("base64url") }, format: "jwk" });
+    der[der.indexOf(modulus) + modulus.length - 1] = 0;
+    const damaged = createPrivateKey({ key: der, format: "der", type: "pkcs1" });
     const privateKey = damaged.export({ format: "pem", type: "pkcs1" }).toString();
     settings = { port: server.login.port, hostKey: server.login.hostKey, privateKey };
   });
