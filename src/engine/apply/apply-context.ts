@@ -14,9 +14,8 @@ import { isOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { hasUnknownCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
-import { mapEntries } from "../../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
-import { getFields, getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
+import { getFields, getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -31,7 +30,7 @@ import { explainCircuitOrder } from "../plan/objects/explain-circuit-order.ts";
 import { markedObject, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateStore } from "../state/store.ts";
-import { encodeInstance } from "../state/stored-object.ts";
+import { encodeInstance, withUnknownsAsNull } from "../state/stored-object.ts";
 import type { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import type { ApplyTimePlan } from "./apply-time-plan.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
@@ -169,14 +168,6 @@ export function journalPriorPrivate(
   // Storing an instance ends its unfinished change.
   store.beginUpdate(resource, key);
 }
-
-/** Returns a copy of an object in which every attribute that is not fully known is null. */
-export const withUnknownsAsNull = ({ type, data }: Value): Value => ({
-  type,
-  data: mapEntries(data as ReadonlyMap<string, Value>, (value) =>
-    isWhollyKnown(value) ? value : nullValue(value.type),
-  ),
-});
 
 /**
  * Returns the reason why the whole apply must stop (an interrupt, or a failure to save the state), or undefined if it

@@ -1,13 +1,12 @@
 /** @module Refuses a plan whose result the backend could not store, before any host is changed. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isNull } from "../../values/value.ts";
-import { withUnknownsAsNull } from "../apply/apply-context.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { escapeLikeGo } from "../state/json-layout.ts";
 import type { MutableState, StateInstance } from "../state/state.ts";
 import { type StateBackend, stateTooLargeError } from "../state/state-backend.ts";
-import { encodeInstance } from "../state/stored-object.ts";
+import { encodeInstance, withUnknownsAsNull } from "../state/stored-object.ts";
 import { dependenciesText } from "../state/write-state.ts";
 
 /** The fraction of the limit that a plan may fill. The rest is for outputs and for values that only the apply provides. */

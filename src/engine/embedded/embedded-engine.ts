@@ -42,7 +42,7 @@ import {
 } from "../evaluate/unsupported-blocks.ts";
 import { withoutReads } from "../event.ts";
 import { openConsole } from "../inspect/console.ts";
-import { skipUnreachableHosts } from "../inspect/hosts.ts";
+import { skipUnreachableHosts } from "../inspect/skip-unreachable-hosts.ts";
 import { maskConfiguredSecrets, validateConfiguration, withUnreadVariables } from "../inspect/validate.ts";
 import { defaultParallelism, type RunOptions } from "../run-options.ts";
 import { readSavedPlan, type SavedPlan } from "../saved/saved-plan.ts";

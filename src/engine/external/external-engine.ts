@@ -25,7 +25,7 @@ import type {
   UnlockResult,
   ValidateRequest,
 } from "../engine.ts";
-import { skipUnreachableHosts } from "../inspect/hosts.ts";
+import { skipUnreachableHosts } from "../inspect/skip-unreachable-hosts.ts";
 import { validateHosts } from "../inspect/validate.ts";
 import { defaultParallelism } from "../run-options.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";

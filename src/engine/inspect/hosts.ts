@@ -44,7 +44,7 @@ import { createHostLimiter } from "../plan/host-limiter.ts";
 import { readHostData } from "../plan/read-host-data.ts";
 import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
 import { createSelection } from "../select/selection.ts";
-import { normalizeSelection, type RunFilterOptions, splitPatterns } from "../select/selection-options.ts";
+import { type RunFilterOptions, splitPatterns } from "../select/selection-options.ts";
 import { checkLimitPatterns } from "../select/unmatched-filters.ts";
 
 /** The resolved SSH connection settings of a host, in the form that the session pool accepts. */
@@ -358,34 +358,14 @@ type SshAddressAndPort = Pick<Login, "address" | "port">;
 const endpointKey = ({ address, port }: SshAddressAndPort): string => `${address}:${port}`;
 
 /**
- * Tests the connection to each host that has `on_unreachable = "skip"`, and returns the run's filter options with the
- * unreachable hosts listed in `skipped`.
- */
-export async function skipUnreachableHosts(
-  { configuration, variables, shard }: Omit<HostListOptions, "provider">,
-  selection: RunFilterOptions,
-  { provider, sessions }: { readonly provider: Provider; readonly sessions: SessionPool },
-): Promise<RunFilterOptions> {
-  const names = normalizeSelection(selection);
-  return {
-    ...names,
-    skipped: await findSkippedHosts({ configuration, variables, shard, provider }, names, sessions),
-  };
-}
-
-/**
  * Returns the unreachable hosts to skip. A host is tested only if every selected `circuit` block that lists it sets
  * `on_unreachable = "skip"`. Configuration errors are ignored here, because planning reports them later.
  */
-async function findSkippedHosts(
+export async function findSkippedHosts(
   options: HostListOptions,
   names: RunFilterOptions,
   sessions: SessionPool,
 ): Promise<readonly string[]> {
-  const circuits = [...walkConfigurations(options.configuration)].flatMap(
-    ({ configuration }) => configuration.circuits,
-  );
-  if (!circuits.some(({ skipsUnreachable }) => skipsUnreachable)) return [];
   const window = createHostLimiter();
   const unread = loadHostSource(options, true);
   // An external engine may be able to read a data source that fails here.

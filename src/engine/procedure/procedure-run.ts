@@ -9,12 +9,7 @@ import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instanc
 import { getFields } from "../../values/nested-values.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { unknownValue, type Value } from "../../values/value.ts";
-import {
-  type ApplyContext,
-  type ApplyOptions,
-  skipIfBlocked,
-  withUnknownsAsNull,
-} from "../apply/apply-context.ts";
+import { type ApplyContext, type ApplyOptions, skipIfBlocked } from "../apply/apply-context.ts";
 import { applyInstance, buildApplyRequest, resolveCurrentSelf } from "../apply/apply-instance.ts";
 import { type ApplyTimePlan, computeFinalPlan } from "../apply/apply-time-plan.ts";
 import { type FailureLogEntry, FailureTracker } from "../apply/failure-tracker.ts";
@@ -24,6 +19,7 @@ import { getMaintenanceKey } from "../maintenance/hosts-in-maintenance.ts";
 import { failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import { withUnknownsAsNull } from "../state/stored-object.ts";
 import type { MaintenanceTracker } from "./maintenance-tracker.ts";
 import {
   findMaintenanceWindows,

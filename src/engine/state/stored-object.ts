@@ -1,6 +1,7 @@
 /** @module Converts resource objects and output values to and from their representation in a state. */
 
 import type { InstanceKey } from "../../values/address.ts";
+import { mapEntries } from "../../values/compact-entries.ts";
 import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
 import { type ValuePathWithMarks, withMark } from "../../values/marks.ts";
@@ -9,7 +10,7 @@ import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { concealedMarks } from "../../values/schema/sensitive-paths.ts";
 import type { Type } from "../../values/type.ts";
-import { isNull, type Value } from "../../values/value.ts";
+import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { serializeSensitivePaths } from "./sensitive-paths.ts";
 import { serializeType, serializeValue } from "./serialize-value.ts";
 import type { StateInstance, StateOutput } from "./state.ts";
@@ -87,3 +88,11 @@ export function outputValues(outputs: ReadonlyMap<string, StateOutput>): Readonl
   }
   return values;
 }
+
+/** Returns a copy of an object in which every attribute that is not fully known is null. */
+export const withUnknownsAsNull = ({ type, data }: Value): Value => ({
+  type,
+  data: mapEntries(data as ReadonlyMap<string, Value>, (value) =>
+    isWhollyKnown(value) ? value : nullValue(value.type),
+  ),
+});

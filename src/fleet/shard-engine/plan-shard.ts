@@ -12,7 +12,7 @@ import { checkForDeadlock, checkForForeignResources } from "../../engine/embedde
 import { DiagnosticCollector } from "../../engine/evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
 import { checkRandomValues } from "../../engine/evaluate/names/check-random-values.ts";
-import { skipUnreachableHosts } from "../../engine/inspect/hosts.ts";
+import { skipUnreachableHosts } from "../../engine/inspect/skip-unreachable-hosts.ts";
 import { type PlannedInstance, toPlannedChange } from "../../engine/plan/planned-instance.ts";
 import type { PlanningResult } from "../../engine/plan/planning-result.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";
