@@ -55,7 +55,7 @@ export function listJobs({ files, hasFixedSet, hasMatrix }) {
       files: hasFixedSet
         ? contractFiles.filter((file) => !files.includes(file) && !needsOtherImage(file))
         : [],
-      titlePattern: " contract conn3x_.* creates the object, reverts drift",
+      titlePattern: " contract > conn3x_.* creates the object, reverts drift",
     },
     {
       name: "OpenTofu 1.11",
@@ -77,7 +77,7 @@ export function listJobs({ files, hasFixedSet, hasMatrix }) {
     ...["debian-13", "uutils", "sudo-rs", "busybox", "unstable"].map((profile) => ({
       name: `profile ${profile}`,
       files: hasMatrix ? contractFiles : [],
-      titlePattern: " contract conn3x_",
+      titlePattern: " contract > conn3x_",
       env: { CONN3X_TEST_PROFILE: profile },
     })),
     { name: "virtual machine", files: select(tiers.vm) },

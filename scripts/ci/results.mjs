@@ -26,9 +26,7 @@ export default class ResultReporter {
   /** @param {import("vitest/node").TestModule} module */
   onTestModuleEnd(module) {
     const pattern = module.project.globalConfig.testNamePattern;
-    const tests = [...module.children.allTests()].filter(
-      ({ fullName }) => pattern?.test(fullName.replaceAll(" > ", " ")) ?? true,
-    );
+    const tests = [...module.children.allTests()].filter(({ fullName }) => pattern?.test(fullName) ?? true);
     const withState = (...states) => tests.filter((test) => states.includes(test.result().state));
     const failedSuites = [module, ...module.children.allSuites()].filter(
       (suite) => suite.errors().length > 0,

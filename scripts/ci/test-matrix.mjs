@@ -7,7 +7,7 @@ import { root } from "./test-files.mjs";
 
 const isContainer = process.env.CONN3X_TEST_IMAGE || process.env.CONN3X_TEST_PROFILE === "alpine";
 const selection = isContainer ? ["test/e2e/container-contract.test.ts"] : [];
-const title = isContainer || process.argv.includes("-t") ? [] : ["-t", " contract conn3x_"];
+const title = isContainer || process.argv.includes("-t") ? [] : ["-t", " contract > conn3x_"];
 const { status } = spawnSync(
   process.execPath,
   [

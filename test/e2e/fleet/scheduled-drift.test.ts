@@ -65,7 +65,7 @@ describeLab("scheduled drift checks", () => {
         findings: [{ state: "drifted", step: "web/one", hosts: [name] }],
       });
       const record = await run(`history show ${result.id}`);
-      expect(record).toMatch(new RegExp(`drift daily Status: succeeded .* web/one ${name} check drifted`));
+      expect(record).toMatch(new RegExp(`drift daily Status: succeeded .* web/one ${name} - check drifted`));
       const metrics = await (await worker.request("/metrics")).text();
       expect(metrics).toContain(
         'conn3x_drift_drifted_hosts{workspace="default",schedule="daily",circuit="web"} 1\n',
