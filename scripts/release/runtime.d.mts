@@ -8,4 +8,3 @@ export interface Runtime {
 }
 
 export function readRuntime(directory?: string): Runtime;
-export function checkRuntimeSupport(directory?: string): void;

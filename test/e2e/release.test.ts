@@ -35,6 +35,7 @@ describeLab("a release on a controller", () => {
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), "conn3x-release-"));
     directory = await buildRelease(home);
+    await there("apt-get install -qy libatomic1");
     await there("! command -v node && cat > conn3x && chmod 755 conn3x", readFileSync(join(directory, name)));
   }, 600_000);
   afterAll(() => rmSync(home, { recursive: true, force: true }));
