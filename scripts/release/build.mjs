@@ -55,7 +55,9 @@ try {
     allowPositionals: true,
   });
   target = resolveArgument(positionals[0] ?? join(root, "release"));
-  const runtimes = values.runtime?.map((path) => readRuntime(resolveArgument(path))) ?? [readRuntime()];
+  // The archive of the command always includes the running Node.js, so it is checked in any case.
+  const running = readRuntime();
+  const runtimes = values.runtime?.map((path) => readRuntime(resolveArgument(path))) ?? [running];
   await providerForRegistries(runtimes, values.sign);
   const tarball = npmTarball();
   const archive = archiveWithNode(tarball);
