@@ -65,14 +65,16 @@ export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: R
         };
       };
 
-      test(`plain ${engine.name} refuses to drop a database that another step declares`, async () => {
+      test(`plain ${engine.name} never drops a database that another step declares`, async () => {
         const plain = await openPlain();
         await host().must(row.fill);
-        for (const steps of [alternativeSteps([row], "second"), step("renamed", respell(row))]) {
-          const output = await plain(steps, "apply -auto-approve", 1);
-          expect(output).toContain("Cannot delete an object that is still declared");
-          await host().must(row.hasData);
-        }
+        expect(await plain(alternativeSteps([row], "second"), "apply -auto-approve", 1)).toContain(
+          "Cannot delete an object that is still declared",
+        );
+        await host().must(row.hasData);
+        // Unlike the update above, a destroy can keep the database for the other step.
+        expect(await plain(step("renamed", respell(row)), "apply -auto-approve")).not.toContain(dataLoss);
+        await host().must(row.hasData);
         expect(await plain(causes.when, "apply -auto-approve")).toMatch(
           new RegExp(`Warning: Data will be deleted.*${dataLoss}`),
         );
