@@ -26,11 +26,14 @@ export const withoutUnsetLoginSettings = (key: string, value: unknown): unknown 
 /** Replaces each quoted revision in a state file or in the CLI's output with a constant. */
 export const maskRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');
 
-/** Change records have random names, and the embedded engine writes none with a local state (rule C19). */
-function withoutChangeRecords(encoded: string | undefined): string | undefined {
+/**
+ * Drops the change records from private data, and masks the revisions that a handler awaits. The records have random
+ * names, and the embedded engine writes none with a local state (rule C19).
+ */
+function maskRandomValues(encoded: string | undefined): string | undefined {
   if (encoded === undefined) return undefined;
   const { change_records: _, ...others } = JSON.parse(Buffer.from(encoded, "base64").toString());
-  return Buffer.from(JSON.stringify(others)).toString("base64");
+  return Buffer.from(JSON.stringify(others).replace(/"awaited":\[.*?\]/, maskRevisions)).toString("base64");
 }
 
 /**
@@ -68,7 +71,7 @@ export function readComparableState(
         // Only external engines store the identity, which the provider derives from the compared attributes.
         identity: undefined,
         identity_schema_version: undefined,
-        private: normalizePrivate(withoutChangeRecords(instance.private), instance.index_key),
+        private: normalizePrivate(maskRandomValues(instance.private), instance.index_key),
         // The engines write this set in different orders.
         sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
       })),

@@ -107,9 +107,14 @@ export async function runScenario(stage: LabFixture, engine: EngineOptions): Pro
       }
       await chapter.before?.(stage);
       const record = await runPhase(stage, directory, chapter, engine(index));
-      // The engine that has left a handler pending decides whether it is replaced or created (rule C17).
+      // The engine that has left a handler pending decides whether it is replaced or created (rule C17). Only a replaced
+      // handler has old triggers to await (rule C28).
       const addresses = record.plan.flatMap((line) => /^ *# ([a-z]\S+)/.exec(line)?.[1] ?? []);
-      records.push(records.at(-1)?.applyStatus === 1 ? { ...record, plan: addresses } : record);
+      records.push(
+        records.at(-1)?.applyStatus === 1
+          ? { ...record, plan: addresses, state: readComparableState(directory, withoutAwaited) }
+          : record,
+      );
       await chapter.after?.(stage);
     }
     const destroyed = await conn3x(
@@ -132,6 +137,10 @@ export async function runScenario(stage: LabFixture, engine: EngineOptions): Pro
     rmSync(directory, { recursive: true, force: true });
   }
 }
+
+/** Drops private data that consists only of the revisions that a handler awaits. */
+const withoutAwaited = (encoded?: string): string | undefined =>
+  /^\{"awaited":\[[^\]]*\]\}$/.test(atob(encoded ?? "")) ? undefined : encoded;
 
 async function runPhase(
   stage: LabFixture,
