@@ -56,7 +56,9 @@ function save(name: string, measured: readonly Figure[], isPartial: boolean): vo
   const file = join(directory, `${name}.json`);
   const kept =
     isPartial && existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as SavedFigures).figures : [];
-  const figures = [...new Map([...kept, ...measured].map((figure) => [figure.name, figure])).values()];
+  // The documentation describes only the current build.
+  const current = measured.map(({ previous: _, ...figure }) => figure);
+  const figures = [...new Map([...kept, ...current].map((figure) => [figure.name, figure])).values()];
   const result: SavedFigures = { date: new Date().toISOString().slice(0, 10), figures };
   mkdirSync(directory, { recursive: true });
   const lines = result.figures.map((figure) => JSON.stringify(figure)).join(",\n");
