@@ -43,7 +43,7 @@ import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
-import { type Messages, maskRequest, type SensitiveObject } from "./hosts/mask-request.ts";
+import { maskRequest } from "./hosts/mask-request.ts";
 import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
@@ -52,14 +52,7 @@ import { deleteSavedOrigins } from "./ownership/origin-records.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
-import type {
-  ApplyPhase,
-  ApplyRequest,
-  ApplyResponse,
-  PlanResponse,
-  Provider,
-  ProviderSchema,
-} from "./provider.ts";
+import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "./provider-context.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./provider-settings.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
@@ -167,21 +160,11 @@ export function createProvider({
   };
   const upgradeState = createStateUpgrader();
   const secrets = createSecretMasker(sessions, engine !== "embedded");
-  /** Runs a call after registering the secrets of its inputs, and masks them and those of its result in the response. */
-  const withSecrets = <R extends Messages>(
-    schema: BlockSchema,
-    inputs: readonly SensitiveObject[],
-    call: () => Promise<R>,
-    getResult?: (response: R) => SensitiveObject,
-  ): Promise<R> => {
-    const masks = maskRequest(secrets, schema, inputs);
-    return call().then((response) => masks.response(response, getResult?.(response)));
-  };
   const validate = (schema: BlockSchema, config: Value, diagnostics: readonly Diagnostic[]) =>
     maskRequest(secrets, schema, [[config]]).response({ diagnostics }).diagnostics;
   /**
-   * Splits {@link withSecrets} in two for an apply, whose response may come from a step batch. Returns the request with
-   * masked progress, and a function that must receive the response.
+   * Registers the secrets of an apply, whose response may come from a step batch. Returns the request with masked
+   * progress, and a function that must receive the response.
    */
   const prepareApply = (request: ApplyRequest) => {
     const { type, planned, prior, config, sensitivePaths, onProgress } = request;
@@ -247,20 +230,17 @@ export function createProvider({
     async readData(request) {
       if (request.readInEngine !== undefined) return request.readInEngine();
       const source = dataSources.get(request.type)!;
-      return withSecrets(
-        source.schema,
-        [[request.config, request.sensitivePaths]],
-        () => readData(context, source, request),
-        ({ state, sensitivePaths }) => [state, sensitivePaths],
-      );
+      const masks = maskRequest(secrets, source.schema, [[request.config, request.sensitivePaths]]);
+      const response = await readData(context, source, request);
+      return masks.response(response, [response.state, response.sensitivePaths]);
     },
     upgradeState: (type, version, json) => upgradeState(type, getKind(type).schema, version, json),
-    readResource: async (request) =>
-      withSecrets(getKind(request.type).schema, [[request.current, request.sensitivePaths]], () =>
-        refreshWithLateRemovals(context, request, track(refreshInstance(context, request))).then((response) =>
-          withFreezeWarning(context, response, request.current, request.login),
-        ),
-      ),
+    async readResource(request) {
+      const { type, current, sensitivePaths, login } = request;
+      const masks = maskRequest(secrets, getKind(type).schema, [[current, sensitivePaths]]);
+      const read = await refreshWithLateRemovals(context, request, track(refreshInstance(context, request)));
+      return masks.response(withFreezeWarning(context, read, current, login));
+    },
     async readFreeze(login, isFresh) {
       const session = findSession(context, login);
       if (session === undefined) return undefined;
@@ -275,14 +255,11 @@ export function createProvider({
       findSession(context, login ?? getCurrentLogin(context, type, current, data) ?? getSshBlock(current)),
     async planResource(request) {
       const { type, config, prior, sensitivePaths } = request;
-      const plan = async (): Promise<PlanResponse> => {
-        if (!isNull(config)) recordConfigured(context, prior);
-        const planning = planOnCurrentHost(context, request);
-        return withFreezeWarning(context, await (isNull(config) ? planning : track(planning)), config);
-      };
-      return withSecrets(getKind(type).schema, [[config, sensitivePaths], [prior]], plan, (one) => [
-        one.planned,
-      ]);
+      const masks = maskRequest(secrets, getKind(type).schema, [[config, sensitivePaths], [prior]]);
+      if (!isNull(config)) recordConfigured(context, prior);
+      const planning = planOnCurrentHost(context, request);
+      const response = await (isNull(config) ? planning : track(planning));
+      return masks.response(withFreezeWarning(context, response, config), [response.planned]);
     },
     recordUnplanned(request, planned) {
       const kind = getKind(request.type);
@@ -346,9 +323,8 @@ export function createProvider({
     async importResource(type, id, login, configured) {
       const { schema } = getKind(type);
       const { ssh } = schema.blocks;
-      return withSecrets(ssh ?? schema, ssh && login ? [[login]] : [], () =>
-        importResource(context, type, id, login, configured),
-      );
+      const masks = maskRequest(secrets, ssh ?? schema, ssh && login ? [[login]] : []);
+      return masks.response(await importResource(context, type, id, login, configured));
     },
     waitForOtherPlans: () => context.walk.removals.waitUnlessCrowded(),
     confirmApply: () => deleteSavedOrigins(context),

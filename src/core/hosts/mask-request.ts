@@ -10,10 +10,10 @@ import { extractProgressLine } from "./progress-line.ts";
 import type { SecretMasker } from "./secret-masker.ts";
 
 /** An object of a request or response, and the paths that are sensitive in addition to those in its schema. */
-export type SensitiveObject = readonly [object: Value, paths?: readonly Path[] | undefined];
+type SensitiveObject = readonly [object: Value, paths?: readonly Path[] | undefined];
 
 /** The members of a response that may quote a secret. */
-export type Messages = { readonly diagnostics: readonly Diagnostic[] } & Partial<
+type Messages = { readonly diagnostics: readonly Diagnostic[] } & Partial<
   Pick<PlanResponse, "decision" | "deferredErrors" | "removalErrors"> & Pick<ApplyResponse, "report">
 >;
 

@@ -96,12 +96,14 @@ export function createSecretMasker(
     },
     register(schema, object, paths = [], isFresh = false) {
       const values: Value[] = [];
-      const results = listPublicResults(schema).flatMap((path) => getPath(object, path) ?? []);
-      results.flatMap(collectStrings).forEach(registerPublicResult);
+      for (const path of listPublicResults(schema)) {
+        const result = getPath(object, path);
+        if (result !== undefined) collectStrings(result).forEach(registerPublicResult);
+      }
       collectSensitiveValues(sensitivePart(schema), object, values);
-      const stale = isFresh ? [] : listSecretReads(schema).map((path) => getPath(object, path));
       for (const value of values)
-        if (!stale.includes(value)) collectStrings(value).forEach(registerSecretSetting);
+        if (isFresh || !listSecretReads(schema).some((path) => getPath(object, path) === value))
+          collectStrings(value).forEach(registerSecretSetting);
       for (const path of paths) {
         const value = getPath(object, path);
         if (value === undefined || value.data === null) continue;
