@@ -68,7 +68,7 @@ export const zypper: PackageManager = {
     refresh: script`c3x_zypper refresh || return
 case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not refresh'* | *Error*) c3x_print_output "$c3x_out"; return 1 ;; esac`,
     retryableErrors: raw(
-      "*'No provider of'* | *'not found in package names'* | *'not found on medium'* | *'Failed to provide'*",
+      "*'No provider of'* | *'not found in package names'* | *'not found on medium'* | *'Failed to provide'* | *'Preloading: '*'returned error'*",
     ),
   },
   transaction: buildTransaction,
