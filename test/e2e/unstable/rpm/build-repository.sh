@@ -91,4 +91,5 @@ createrepo_c -q .
 modifyrepo_c /tmp/updateinfo.xml repodata
 gpg -u vendor --detach-sign --armor repodata/repomd.xml
 # zypper fails unless a package provides glibc.
-rpm -i base-*
+# The package counts as a core library, so its installation must predate the boot.
+SOURCE_DATE_EPOCH=1 rpm -i base-*
