@@ -114,7 +114,7 @@ systemctl restart ssh`),
     ]);
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
     const programs = await expectAtMost(
-      { roundTrips: 9, processes: 126, kilobytes: 87 },
+      { roundTrips: 8, processes: 120, kilobytes: 87 },
       "apply",
       "-auto-approve",
     );

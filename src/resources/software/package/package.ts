@@ -190,7 +190,7 @@ export const packageKind = defineStep({
   execution: {
     batch: packageBatch,
     finalCheck: ({ facts, changed }) =>
-      changed && facts.manager.name === "apt" ? suspendedRestartsCheck : undefined,
+      changed && facts.hasNeedrestart ? suspendedRestartsCheck : undefined,
   },
 });
 

@@ -11,7 +11,7 @@ import {
   tidy,
 } from "../../framework/index.ts";
 import { managers, unknownManager, withManager } from "../package/facts.ts";
-import type { PackageManager } from "../package/shared/package-manager.ts";
+import type { InstalledPackageSnapshot, PackageManager } from "../package/shared/package-manager.ts";
 import {
   parseUpgrade,
   queryUpgrade,
@@ -20,10 +20,9 @@ import {
 } from "../package/upgrade/upgrade-query.ts";
 import type { PackageUpgradeSettings } from "./schema.ts";
 
-export interface PackageUpgradeFacts {
+export interface PackageUpgradeFacts
+  extends Pick<InstalledPackageSnapshot, "interrupted" | "hasNeedrestart"> {
   readonly manager: PackageManager;
-  /** Whether an earlier installation was interrupted and must be completed before any other change. */
-  readonly interrupted: boolean;
   readonly needsReboot: boolean;
   readonly upgrade?: UpgradeFacts;
 }
@@ -44,10 +43,10 @@ export const packageUpgradeFacts: FactQuery<PackageUpgradeFacts, null, unknown> 
     const [reboot, word = "", ...rest] = stdout.toString("utf8").split("\n");
     const manager = managers.find(({ name }) => name === word);
     if (manager === undefined) return subjects.map(() => unknownManager(word));
-    const { interrupted } = manager.parse(rest.join("\n"), anyPackage);
+    const { interrupted, hasNeedrestart } = manager.parse(rest.join("\n"), anyPackage);
     return subjects.map(() => ({
       state: "present",
-      facts: { manager, interrupted, needsReboot: reboot === "required" },
+      facts: { manager, interrupted, hasNeedrestart, needsReboot: reboot === "required" },
     }));
   },
 };

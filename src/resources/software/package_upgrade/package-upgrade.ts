@@ -118,7 +118,7 @@ step "reboot" {
   execution: {
     finalCheck({ settings, facts, changed }) {
       if (settings.report_outdated_services === true) return outdatedServicesCheck;
-      return changed && facts.manager.name === "apt" ? suspendedRestartsCheck : undefined;
+      return changed && facts.hasNeedrestart ? suspendedRestartsCheck : undefined;
     },
   },
   display: {

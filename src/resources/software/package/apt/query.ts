@@ -40,6 +40,7 @@ case $?$f in *'Status: '*) i=interrupted ;; 1) i='whole unprovided' ;; *) i=whol
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
 echo "$i"`,
     script`printf '%s\n' \${c3x_r:+"$c3x_r"} "status $c3x_s"`,
+    script`command -v needrestart >/dev/null && echo needrestart`,
     // If dpkg-query has returned only the row of dpkg, no other requested package is installed, so none can be automatic.
     script`case $c3x_r in *'
 '*) f=y ;; 'dpkg	'*) f=${names.map(stripArchitecture).includes("dpkg") ? "y" : "n"} ;; *) f=y ;; esac
@@ -95,6 +96,7 @@ export function parseInstalled(output: string, names: readonly string[]): Instal
   return {
     interrupted: integrity === "interrupted",
     ...(integrity === "whole unprovided" && { hasNoProviders: true }),
+    ...(rest[end + 1] === "needrestart" && { hasNeedrestart: true }),
     packages: new Map(names.map((name) => [name, getPackageState(name, native, rows, automatic)])),
   };
 }

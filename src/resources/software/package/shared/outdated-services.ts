@@ -18,7 +18,7 @@ const listServices = `if command -v needrestart >/dev/null; then needrestart -b 
 elif c3x_units=$(dnf -q -C --disablerepo='*' needs-restarting -s) || [ -n "$c3x_units" ]; then printf '%s\\n' "$c3x_units" | sed 's/^/NEEDRESTART-SVC: /'
 else echo unchecked; fi </dev/null 2>/dev/null`;
 
-/** The check for a host on which apt ran while needrestart was suspended. Without needrestart, it reports nothing. */
+/** The check for a host on which apt ran while needrestart was suspended. A later step may have removed needrestart. */
 export const suspendedRestartsCheck: FinalCheck = {
   script: raw(`[ -d /run/systemd/system ] && command -v needrestart >/dev/null || exit 0\n${listServices}`),
   report: reportOutdatedServices,

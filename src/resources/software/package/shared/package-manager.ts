@@ -45,6 +45,8 @@ export interface InstalledPackageSnapshot {
   readonly packages: ReadonlyMap<string, PackageState>;
   /** Set if no installed package provides any of the names, so that `queryDetails` would find no providers. */
   readonly hasNoProviders?: true | undefined;
+  /** Set if the host has needrestart(1), which is suspended while apt runs. */
+  readonly hasNeedrestart?: true | undefined;
   /** The package in the step's local file. It is unset if there is no such file. */
   readonly file?: PackageFile | undefined;
 }
