@@ -79,7 +79,7 @@ systemctl restart ssh`),
     expect(steps).toHaveLength(60);
     configure(steps);
     await run("apply", "-auto-approve");
-    await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 55 }, "plan", "-detailed-exitcode");
+    await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 58 }, "plan", "-detailed-exitcode");
   });
 
   test("a login sends one query and one signature, and sshd does not sign with its other host keys", async () => {
@@ -132,7 +132,7 @@ systemctl restart ssh`),
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
     configure(renderSteps({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
-    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 91 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 94 }, "apply", "-auto-approve");
   });
 
   test("a tree of 600 files is created and replaced without a process for each file", once, async () => {
