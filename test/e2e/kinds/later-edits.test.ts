@@ -65,7 +65,7 @@ describeLab("a later edit of a delivered file", () => {
       const [host, root] = [lab.hosts[0]!, `/srv/several-${name}`];
       const { directory, run } = createCircuitFixture(
         lab,
-        `step "config" {\nfile {\npath = "${root}/\${host.name}.conf"\ncontent = file("source")\n}\n}
+        `step "config" {\nfile {\npath = "${root}/\${host.name}.conf"\ncontent = file("source")\nmode = "0600"\n}\n}
 step "lines" {\nfor_each = toset(["x"])\nline {\npath = step.config.path\nline = each.key\n}\n}
 step "token" {\nini {\npath = "${root}/\${host.name}.conf"\nkey = "a"\nvalue = sensitive("HUSH")\n}\n}`,
       );

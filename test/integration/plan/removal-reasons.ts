@@ -18,7 +18,7 @@ const module = `variable "name" {}\ncircuit "m" {\n${file("page", "", "-${var.na
 // biome-ignore-end lint/suspicious/noTemplateCurlyInString: HCL templates
 
 const circuit = (name: string, hosts: string, members: readonly string[]) =>
-  `circuit "${name}" {\nhosts = { ${hosts} }\nssh {\ntransport = "local"\n}\n${members.join("")}}\n`;
+  `circuit "${name}" {\nhosts = { ${hosts} }\nconcurrent = true\nssh {\ntransport = "local"\n}\n${members.join("")}}\n`;
 
 const [one, two] = ['a = "a"', 'a = "a", b = "b"'];
 const before = [
