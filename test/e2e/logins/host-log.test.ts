@@ -62,6 +62,7 @@ describeLab("-log", () => {
       await host.must(
         `chpasswd; echo 'plain ALL=(ALL) ALL' >/etc/sudoers.d/zz-test
          echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/zz-test.conf
+         touch /srv/lines; chmod 600 /srv/lines
          systemctl reset-failed ssh; systemctl restart ssh`,
         `plain:${secrets.password}\n`,
       );
@@ -89,6 +90,7 @@ circuit "web" {
     file {
       path     = "/srv/content"
       content  = var.content
+      mode     = "0600"
       validate = "grep -q . %s # \${strrev(var.content)}"
     }
   }
