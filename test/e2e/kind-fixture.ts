@@ -64,6 +64,7 @@ export function createKindFixtureOn<Reserved extends TestHosts>(
     lab,
     host,
     ssh,
+    begin,
     driver,
     apply,
     made,

@@ -13,7 +13,7 @@ const unit = (user_scope: string) => ({
 });
 
 describeLab("units of a user", () => {
-  const { host, apply, again, made, settled, problem, planProblems, driver, ssh } = createKindFixture();
+  const { host, apply, again, made, settled, problem, planProblems, begin, driver, ssh } = createKindFixture();
   const must = (script: string) => host().must(script);
   const show = (user: string, property: string, name = "cron") =>
     must(
@@ -41,6 +41,8 @@ describeLab("units of a user", () => {
     expect(await again("systemd_unit", unit("app"), service)).toBe("update");
     await settled("service", { name: "cron", user_scope: "app", enabled: true });
 
+    // In the same run, a deletion after the handler would repeat it (rule C28).
+    await begin();
     for (const [kind, stored] of [
       ["timer", timer],
       ["systemd_unit", service],
