@@ -5,8 +5,8 @@
 export const limits: ReadonlyMap<string, number> = new Map([
   ["30 accounts, first apply", 0.95],
   ["30 accounts, first apply, 50 ms latency", 0.44],
-  ["file of 300 MB with verification, first copy", 1.6],
-  ["archive of 5,000 files, no changes", 1],
+  ["First apply, CPU time of the hosts with 8 hosts", 1.55],
+  ["First apply, CPU time of the controller with 8 hosts", 9.6],
   ["First apply, CPU time (same files)", 45],
   ["First apply, peak memory per instance (same files)", 16.8],
   ["No-op plan, peak memory per instance (per-host files)", 13.3],
