@@ -13,7 +13,8 @@ const unit = (user_scope: string) => ({
 });
 
 describeLab("units of a user", () => {
-  const { host, apply, again, made, settled, problem, planProblems, begin, driver, ssh } = createKindFixture();
+  const { host, apply, again, made, settled, problem, planProblems, begin, driver, ssh } =
+    createKindFixture();
   const must = (script: string) => host().must(script);
   const show = (user: string, property: string, name = "cron") =>
     must(
