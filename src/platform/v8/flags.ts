@@ -42,32 +42,35 @@ export function withFlags<Result>(flags: Flags, run: () => Result): Result {
   }
 }
 
-/** How many times longer than by default a function must run before it is optimised. */
-const optimizationDelay = 15;
-
 /**
- * Delays V8's optimizing compilers. They would otherwise use a quarter of the CPU time of an eight-host plan, and such a
- * short run does not benefit from them.
+ * Delays V8's optimizing compiler. It would otherwise use a quarter of the CPU time of an eight-host plan, and such a
+ * short run does not benefit from it.
  */
 export function delayOptimization(): void {
-  setFlags({
-    "invocation-count-for-maglev": optimizationDelay * defaultFlags["invocation-count-for-maglev"],
-    "invocation-count-for-turbofan": optimizationDelay * defaultFlags["invocation-count-for-turbofan"],
-  });
+  setOptimizationDelay(15);
 }
 
 /** The number of resource instances from which optimised code saves more CPU time than compiling it costs. */
 const minInstancesToOptimize = 2000;
 
 /**
- * Shortens the delay of {@link delayOptimization} for Maglev, the cheaper compiler, if a run has many resource instances.
- * TurboFan keeps its delay, because it would add a quarter to the CPU time of a plan with 20,000 instances.
+ * Ends the delay of {@link delayOptimization} if a run has many resource instances. With 40,000 instances, a plan then
+ * needs a sixth less CPU time.
  */
 export function adaptOptimization(instanceCount: number): void {
-  const usual = defaultFlags["invocation-count-for-maglev"];
-  if (instanceCount >= minInstancesToOptimize && current["invocation-count-for-maglev"] !== usual)
-    setFlags({ "invocation-count-for-maglev": 2 * usual });
+  if (
+    instanceCount >= minInstancesToOptimize &&
+    current["invocation-count-for-maglev"] !== defaultFlags["invocation-count-for-maglev"]
+  )
+    setOptimizationDelay(2);
 }
+
+/** @param factor how many times longer than by default a function must run before it is optimised */
+const setOptimizationDelay = (factor: number): Flags =>
+  setFlags({
+    "invocation-count-for-maglev": factor * defaultFlags["invocation-count-for-maglev"],
+    "invocation-count-for-turbofan": factor * defaultFlags["invocation-count-for-turbofan"],
+  });
 
 /**
  * The percentage by which the heap may grow before V8 collects garbage.
