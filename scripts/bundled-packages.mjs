@@ -12,7 +12,7 @@ export async function build(options) {
   const files = recorded;
   if (files === undefined) return esbuild(options);
   const result = await esbuild({ ...options, metafile: true });
-  rejectUnbundledPackages(result.metafile);
+  rejectUnbundledPackages(result.metafile, options.external ?? []);
   for (const { inputs } of Object.values(result.metafile.outputs))
     for (const [path, { bytesInOutput }] of Object.entries(inputs))
       if (bytesInOutput > 0) files.add(resolve(options.absWorkingDir ?? "", path));
@@ -21,12 +21,15 @@ export async function build(options) {
 
 /**
  * Fails if a library imports a package that is not in the bundle, which esbuild allows inside a `try` block. Node.js would
- * search every parent directory of the program for it, such as /tmp or an untrusted checkout.
+ * search every parent directory of the program for it, such as /tmp or an untrusted checkout. `provided` lists the packages
+ * that the build leaves to the program that loads the bundle, such as `vscode`.
  */
-function rejectUnbundledPackages({ inputs }) {
+function rejectUnbundledPackages({ inputs }, provided) {
   const isPackage = (path) => /^[@\w]/.test(path) && !isBuiltin(path) && !path.endsWith(".node");
   for (const [importer, { imports }] of Object.entries(inputs)) {
-    const missing = imports.find(({ path, external }) => external && isPackage(path));
+    const missing = imports.find(
+      ({ path, external }) => external && isPackage(path) && !provided.includes(path),
+    );
     if (missing !== undefined && importer.includes("node_modules/"))
       throw new Error(
         `${importer} imports "${missing.path}", which is not bundled. Add it to withoutOptionalPackages in scripts/bundle.mjs.`,

@@ -23,7 +23,7 @@ export async function writeExtensionRelease(stage, target, version) {
     entryPoints: ["extension.js"],
     bundle: true,
     platform: "node",
-    target: "node18",
+    target: "node20",
     external: ["vscode"],
   };
   const packages = await recordPackages(() => build({ ...options, outdir: "dist" }));
