@@ -117,6 +117,7 @@ export { resourceName } from "./generated-names.ts";
 
 // A JSON parser that records source positions, used for variable files.
 export { duplicateAttributeError, parseJsonBlockBody } from "./json/block-body.ts";
+export { findDuplicateKeys } from "./json/duplicate-keys.ts";
 export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
 export { checkRequiredVersion } from "./source/required-version.ts";

@@ -5,7 +5,12 @@
 
 import { resolve } from "node:path";
 import type { Configuration } from "../../compiler/index.ts";
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  errorDiagnostic,
+  hasErrors,
+  warningDiagnostic,
+} from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import type { VariableInput } from "../../engine/index.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
@@ -90,7 +95,7 @@ function toInputs(decrypted: Plain, source: string): readonly VariableInput[] | 
     new SourceFile(source, text),
     text.trimStart().startsWith("{"),
   );
-  return diagnostics.length > 0 ? undefined : inputs.map((input) => toInput(input.name, input.text));
+  return hasErrors(diagnostics) ? undefined : inputs.map((input) => toInput(input.name, input.text));
 }
 
 function formatLiteral(value: Plain): string {

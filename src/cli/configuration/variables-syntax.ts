@@ -2,7 +2,12 @@
  * @module Parses variables files, such as `terraform.tfvars`, in HCL or JSON syntax.
  * Source: https://opentofu.org/docs/language/values/variables/#variable-definitions-tfvars-files
  */
-import { duplicateAttributeError, parseJson, toNativeSyntax } from "../../compiler/index.ts";
+import {
+  duplicateAttributeError,
+  findDuplicateKeys,
+  parseJson,
+  toNativeSyntax,
+} from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import type { VariableInput } from "../../engine/index.ts";
@@ -71,6 +76,7 @@ function parseJsonVariables(file: SourceFile): CollectedVariables {
     // In HCL's JSON syntax, a property named "//" is a comment.
     if (name === "//") continue;
     if (inputs.has(name)) diagnostics.push(duplicateAttributeError(key));
+    for (const warning of findDuplicateKeys(value)) diagnostics.push(warning);
     inputs.set(name, {
       name,
       text: toNativeSyntax(value),

@@ -80,6 +80,13 @@ describe("collectVariables", () => {
     expect(collect().diagnostics.map((diagnostic) => diagnostic.summary)).toEqual([summary]);
   });
 
+  it("warns about the value that a repeated key of a JSON object replaces", () => {
+    writeTestFile("terraform.tfvars.json", '{"x": [{"a": 1, "b": {"a": 1}, "a": 2}]}');
+    expect(collect().diagnostics).toMatchObject([
+      { severity: "warning", code: "duplicate-object-key", range: { start: 8 } },
+    ]);
+  });
+
   it("preserves the precision of JSON numbers and ignores comments", () => {
     writeTestFile("terraform.tfvars.json", '{"//": "why", "x": 12345678901234567890.5, "y": 1e400}');
     expect(formatInputs(collect())).toEqual(["x: 12345678901234567890.5", "y: 1e400"]);

@@ -204,6 +204,13 @@ describe("configuration in JSON", () => {
     expect(getOffsets(diagnostics[0]!)).toEqual(expected);
   });
 
+  it("warns about a repeated key in a value, but not about a repeated block type", () => {
+    const { text, expected } = readMarks('{ "locals": { "a": { «"k"»: 1, "k": 2 } }, "locals": { "b": 1 } }');
+    const { diagnostics } = compile(text, "main.tf.json");
+    expect(diagnostics).toMatchObject([{ severity: "warning", code: "duplicate-object-key" }]);
+    expect(getOffsets(diagnostics[0]!)).toEqual(expected);
+  });
+
   it("reports a syntax error in a template at its position in the file", () => {
     const { text, expected } = readMarks('{ "locals": { "a": "\\n${1 +« »}" } }');
     const { diagnostics } = compile(text, "main.tf.json");

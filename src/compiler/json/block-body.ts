@@ -13,6 +13,7 @@ import { invalidExpressionAt } from "../../lang/hcl/syntax-tree.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import { type BlockLabelCountLookup, getBlockLayout, topLevelLayout } from "./block-layout.ts";
+import { findDuplicateKeys } from "./duplicate-keys.ts";
 import { expressionFromJson } from "./expression.ts";
 import { parseJson } from "./parse.ts";
 import { getAttributeForm } from "./string-interpretation.ts";
@@ -126,6 +127,7 @@ function convertAttribute(
       ? "static"
       : "reference"
     : getAttributeForm(type, key.value);
+  for (const warning of findDuplicateKeys(value)) context.report(warning);
   let isValid = true;
   const parsed = expressionFromJson(value, form, (diagnostic) => {
     isValid = false;
