@@ -8,7 +8,7 @@ import { isInside, resolvePath, systemError } from "../../platform/files/resolve
 import { ignoreFile } from "./ignore-rules.ts";
 
 const explanations = {
-  ignored: `${ignoreFile} excludes it`,
+  ignored: `${ignoreFile} excludes it (include it with a line "!NAME" there, or add it to the "exclude" of a tree)`,
   "working-file": `it is a state, a plan or a working directory (include it with a line "!NAME" in ${ignoreFile})`,
   "variables-file": `it is a variables file (include it with a line "!NAME" in ${ignoreFile})`,
   "private-key":
@@ -52,7 +52,8 @@ export function filterBundleReads({ top, base, roots, omitted }: ExtractedFiles)
     const leavesThroughLink = !isInside(target, top) && links.some((link) => isInside(link, top));
     const linkExplanation = leavesThroughLink ? "a symbolic link leads to a file on the client" : undefined;
     const explanation = isInside(target, top) ? explain(target) : linkExplanation;
-    if (explanation !== undefined)
-      throw systemError(notBundledCode, `the path is not in the run's bundle, because ${explanation}`);
+    if (explanation === undefined) return;
+    const message = `the path is not in the run's bundle, because ${explanation}`;
+    throw Object.assign(systemError(notBundledCode, message), { path });
   });
 }

@@ -257,6 +257,10 @@ describe("a path that is not bundled", () => {
     expect(await planOnWorker(kind, setting)).toContain(`not in the run's bundle, because ${reason}`);
   });
 
+  test("is named if it is inside the source of a tree", async () => {
+    expect(await planOnWorker("tree", 'source = "app"')).toContain("Could not read app/id on the controller");
+  });
+
   test.each([
     ["tree", 'source = "app"\n exclude = ["id"]'],
     ["file", 'content = join(",", fileset(".", "app/**/*.txt"))'],
