@@ -126,6 +126,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   tree: [
     "If two steps deliver the same file, removing one of them deletes the file until the next apply.",
     "The plan lists a file as deleted even if it stays because another step declares it.",
+    "A name must not contain a line break, or a decomposed accented letter as macOS may write it, because OpenTofu would compose it. Rename or exclude such a file.",
   ],
   user: [
     "The warning about a kept account does not consider sudo rules that name the user, SSH certificates, or key files other than `~/.ssh/authorized_keys`.",

@@ -9,7 +9,7 @@ import { fromPlain } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { createProvider } from "../create-provider.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { readLocalTree } from "./scan-local-directory.ts";
+import { readLocalTree, scanDirectory } from "./scan-local-directory.ts";
 
 test("scans a source once for all hosts of a plan, and again after an apply or for the next plan", async () => {
   const source = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
@@ -53,6 +53,16 @@ test("scans a source once for all hosts of a plan, and again after an apply or f
   await provider.applyResource(request);
   expect(await plan("web2")).toEqual(["a", "b", "c"]);
 });
+
+test.each(["caf\u00e9.txt", "cafe*"])(
+  "excludes a decomposed file name with the pattern %s",
+  async (pattern) => {
+    const path = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
+    onTestFinished(() => rmSync(path, { recursive: true }));
+    writeFileSync(join(path, "cafe\u0301.txt"), "");
+    expect(await scanDirectory({ path, exclude: [pattern] })).toEqual({ entries: new Map() });
+  },
+);
 
 test("computes the SHA-256 hash of small and large files", async () => {
   const source = mkdtempSync(join(tmpdir(), "conn3x-scan-"));

@@ -32,5 +32,7 @@ export function createExcludeMatcher(patterns: readonly string[]): (name: string
     const pattern = written.replace(/\/+$/, "");
     return compileGlob(`${pattern.includes("/") ? pattern.replace(/^\.?\//, "") : `**/${pattern}`}{,/**}`);
   });
-  return (name) => globs.some((glob) => glob.test(name));
+  const matches = (name: string): boolean => globs.some((glob) => glob.test(name));
+  // HCL composes the accented letters of a pattern, whereas macOS often decomposes those of a file name.
+  return (name) => matches(name) || (name !== name.normalize() && matches(name.normalize()));
 }
