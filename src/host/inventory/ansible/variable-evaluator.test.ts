@@ -2,6 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import { createFunctionTable } from "../../../lang/eval/functions/function-table.ts";
+import { createScope } from "../../../lang/eval/scope.ts";
+import { parseTestExpression } from "../../../lang/eval/testing.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { children, getPath, isWhollyKnown } from "../../../values/nested-values.ts";
 import { formatPath } from "../../../values/path.ts";
@@ -41,6 +45,16 @@ test.each(["ansible_password", "hostvars.a.ansible_password"])("treats a copy of
   expect(paths.map(({ path }) => formatPath(path))).toEqual(["copy", "other"]);
   const ignored = read("a", variables, { ignore: ["ansible_password"] });
   expect(getError(ignored, "a.vars.copy")).toContain("only if the vault_password option is set");
+});
+
+test("tells how to encode all variables of a host if one has a copy for Jinja", () => {
+  const scope = createScope(
+    { host: get(read("a", "ports: {80: http}"), "a") },
+    createFunctionTable({ baseDirectory: root }),
+  );
+  const encode = (text: string) => evaluate(parseTestExpression(`jsonencode(${text})`), scope);
+  const [advice] = /\{ for .*\}/.exec(encode("host.vars").diagnostics[0]!.detail)!;
+  expect(encode(advice).value.data).toBe('{"ports":{"80":"http"}}');
 });
 
 describe("with the vault password", () => {
