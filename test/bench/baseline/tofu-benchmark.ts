@@ -48,15 +48,17 @@ async function measureSite(
   tofu: string,
   { dist, previous, rounds }: BenchOptions,
 ): Promise<Figure> {
-  writeBaselineWorkload(site);
-  await runChecked(site, [process.execPath, join(dist, "conn3x.cjs"), "apply", "-auto-approve"]);
+  await applyBaseline(site, dist);
+  // An earlier build may be unable to read the state of this one.
+  const previousSite = { ...site, directory: `${site.directory}-previous` };
+  if (previous !== undefined) await applyBaseline(previousSite, previous);
   const literalSite = { ...site, directory: `${site.directory}-literal` };
   writeLiteralConfiguration(site.directory, literalSite.directory);
   const [values, floor, earlier]: [number[], number[], number[]] = [[], [], []];
   while (values.length < rounds) {
     values.push(await measurePlan(site, tofu, dist));
     floor.push(await measurePlan(literalSite, tofu, dist));
-    if (previous !== undefined) earlier.push(await measurePlan(site, tofu, previous));
+    if (previous !== undefined) earlier.push(await measurePlan(previousSite, tofu, previous));
   }
   return {
     name: getFigureName(site.hosts.length),
@@ -66,6 +68,11 @@ async function measureSite(
     reference: { name: "literal values", values: floor },
     budget: 1.5,
   };
+}
+
+async function applyBaseline(site: Site, dist: string): Promise<void> {
+  writeBaselineWorkload(site);
+  await runChecked(site, [process.execPath, join(dist, "conn3x.cjs"), "apply", "-auto-approve"]);
 }
 
 /**

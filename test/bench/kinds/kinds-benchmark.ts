@@ -41,10 +41,10 @@ const loops = Object.entries(workloads).flatMap(([kind, workload]) =>
       })),
 );
 
-export const kindsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
-  const { command } = conn3x(join(dist, "conn3x.cjs"));
+export const kindsBenchmark: Benchmark = async ({ dist, previous, rounds, only }) => {
+  const builds = previous === undefined ? [dist] : [dist, previous];
   const tofu = findEngines().find(({ name }) => name === "tofu")?.program;
-  const engines = { embedded: command, ...(tofu && { OpenTofu: [...command, `-engine=${tofu}`] as const }) };
+  const engines = { embedded: [], ...(tofu && { OpenTofu: [`-engine=${tofu}`] }) };
   const { tool: mitogen, version } = await installPeer("mitogen");
   console.error(version);
   const figures: Figure[] = [];
@@ -59,16 +59,24 @@ export const kindsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
         const getName = (engine: string) => `${loop.title}, ${count} items, ${engine}`;
         const selected = Object.entries(engines).filter(([engine]) => only?.test(getName(engine)) ?? true);
         if (selected.length === 0) continue;
-        const tools = selected.map(([, command]) => ({ command, render: renderLoop(loop) }));
+        const tools = builds.flatMap((build) =>
+          selected.map(([, options]) => ({
+            command: [...conn3x(join(build, "conn3x.cjs")).command, ...options] as const,
+            render: renderLoop(loop),
+          })),
+        );
         const peer = mitogen && loop.workload.peer && { ...mitogen, render: renderPlay(mitogen, loop) };
         const times = await measureLoop(lab, loop.workload, count, rounds, peer ? [...tools, peer] : tools);
         for (const [i, [engine]] of selected.entries()) {
           const cells = stages.map(([title], stage): Figure => {
             const [name, values] = [`${getName(engine)}, ${title}`, times[i]![stage]!];
-            const theirs = times[selected.length]?.[stage] ?? [];
-            return theirs.length > 0
-              ? { name, unit: "s", values, reference: { name: "Mitogen", values: theirs } }
-              : { name, unit: "s", values, reference: { name: "first apply", values: times[i]![0]! } };
+            const theirs = times[tools.length]?.[stage] ?? [];
+            const reference =
+              theirs.length > 0
+                ? { name: "Mitogen", values: theirs }
+                : { name: "first apply", values: times[i]![0]! };
+            const earlier = previous !== undefined && { previous: times[selected.length + i]![stage]! };
+            return { name, unit: "s", values, reference, ...earlier };
           });
           console.error(`${getName(engine)}: ${cells.map(formatCell).join("  ")}`);
           figures.push(...cells);
@@ -82,8 +90,8 @@ export const kindsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
 
 const getRatio = ({ values, reference }: Figure): number => median(values) / median(reference!.values);
 
-const formatCell = ({ values, reference }: Figure): string =>
-  `${median(values).toFixed(1)}${reference!.name === "Mitogen" ? `/${median(reference!.values).toFixed(1)}` : ""}`;
+const formatCell = ({ values, previous, reference }: Figure): string =>
+  `${median(values).toFixed(1)}${previous ? ` (earlier ${median(previous).toFixed(1)})` : ""}${reference!.name === "Mitogen" ? `/${median(reference!.values).toFixed(1)}` : ""}`;
 
 const renderLoop =
   ({ kind, workload, notifies }: (typeof loops)[number]): Renderer =>
