@@ -3,7 +3,7 @@ import { raw, script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import { type FactQuery, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { ReadableResourceType } from "../../resources/framework/kind.ts";
-import type { FollowUpHooks } from "../../resources/framework/step-definition.ts";
+import type { FollowUpHooks } from "../../resources/framework/read-hooks.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 import { createRecentRefreshes } from "./recent-refreshes.ts";

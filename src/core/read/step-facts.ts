@@ -3,7 +3,7 @@
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import type { Existence } from "../../resources/framework/step-definition.ts";
+import type { Existence } from "../../resources/framework/read-hooks.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /**

@@ -7,7 +7,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext } from "../../resources/framework/plan-context.ts";
-import type { DecideRequest } from "../../resources/framework/step-definition.ts";
+import type { DecideRequest } from "../../resources/framework/plan-hooks.ts";
 import type { ChangeAction } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";

@@ -1,15 +1,11 @@
 import type { Claim } from "../../model/claim.ts";
+import type { CommonDefinition, ValidateRequest } from "./common-definition.ts";
+import type { DisplayHooks } from "./display-hooks.ts";
 import type { HostCheck } from "./host-check.ts";
 import type { IsSetAccessor } from "./object-request.ts";
 import type { Operation } from "./operation.ts";
+import type { ModifyRequest, PlanHooks } from "./plan-hooks.ts";
 import type { ServiceRestart, ServiceStart } from "./service-restart.ts";
-import type {
-  CommonDefinition,
-  DisplayHooks,
-  ModifyRequest,
-  PlanHooks,
-  ValidateRequest,
-} from "./step-definition.ts";
 import type { SettingName, Settings } from "./typed-settings.ts";
 
 /** The input of {@link ActionDefinition.run}. */

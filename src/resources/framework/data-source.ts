@@ -5,11 +5,11 @@
 
 import { sshBlock } from "../../host/login/index.ts";
 import type { Plain } from "../../values/plain-data.ts";
+import type { CommonDefinition, ReturnedValues } from "./common-definition.ts";
 import type { FactQuery } from "./fact-query.ts";
 import type { ResourceType } from "./kind.ts";
 import type { IsSetAccessor } from "./object-request.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
-import type { CommonDefinition, ReturnedValues } from "./step-definition.ts";
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 
 /** A data source as the provider sees it: its definition without the type parameters. */

@@ -41,30 +41,19 @@ export type {
   ClaimsRequest,
   IdHooks,
 } from "./occupancy-hooks.ts";
+export type { ApplyRequest, PreconditionRequest, StepDefinition } from "./step-definition.ts";
 export type {
-  ApplyRequest,
   ApplyResult,
   BatchHooks,
   BatchPredictRequest,
-  CheckRequest,
-  DecideRequest,
-  DeleteRequest,
-  ExistsRequest,
-  FollowUpHooks,
-  ModifyRequest,
-  PlanRequest,
-  PreconditionRequest,
   PrefetchRequest,
-  Problems,
-  ReadFailureRequest,
-  ReadRequest,
-  RemovalHooks,
   ResultRequest,
-  SettingsDiff,
-  StepDefinition,
-  ValidateRequest,
   FinalCheck,
-} from "./step-definition.ts";
+} from "./execution-hooks.ts";
+export type { CheckRequest, DecideRequest, ModifyRequest, PlanRequest, SettingsDiff } from "./plan-hooks.ts";
+export type { DeleteRequest, RemovalHooks } from "./removal-hooks.ts";
+export type { ExistsRequest, FollowUpHooks, ReadFailureRequest, ReadRequest } from "./read-hooks.ts";
+export type { Problems, ValidateRequest } from "./common-definition.ts";
 export type { ChangeContext } from "../../revision/decide-instance-action.ts";
 export type { ContentChange } from "../../revision/plan-decision.ts";
 

@@ -8,7 +8,8 @@ import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import type { ActionDefinition } from "./action-definition.ts";
 import type { Operation } from "./operation.ts";
-import type { ReadHooks, StepDefinition } from "./step-definition.ts";
+import type { ReadHooks } from "./read-hooks.ts";
+import type { StepDefinition } from "./step-definition.ts";
 import type { SettingDeclarations } from "./typed-settings.ts";
 
 /** The members that are derived from a definition. */

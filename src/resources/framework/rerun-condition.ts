@@ -5,7 +5,7 @@ import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
-import type { ModifyRequest } from "./step-definition.ts";
+import type { ModifyRequest } from "./plan-hooks.ts";
 import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from "./typed-settings.ts";
 
 /** Decides when to run a step, such as a command, whose effect cannot be read back from the host. */

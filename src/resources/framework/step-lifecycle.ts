@@ -26,8 +26,8 @@ import type { Operation, Refusal } from "./operation.ts";
 import type { Ownership } from "./ownership.ts";
 import { soleOwnership } from "./ownership.ts";
 import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
+import type { ReadFailureRequest } from "./read-hooks.ts";
 import { asDiagnostic, asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
-import type { ReadFailureRequest } from "./step-definition.ts";
 import { hidePrivateValues, refusePlaceholders, revealPrivateValues } from "./text/private-values.ts";
 import { withholdSecrets } from "./text/secret-form.ts";
 

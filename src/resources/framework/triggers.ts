@@ -12,7 +12,7 @@ import {
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isPlainObject } from "../../values/plain-data.ts";
 import { bool, dynamic, stringMap } from "../../values/schema/schema.ts";
-import type { ModifyRequest } from "./step-definition.ts";
+import type { ModifyRequest } from "./plan-hooks.ts";
 
 /**
  * The schema of a handler's `triggers` setting. The compiler generates its value from the `notify` lists of the steps.

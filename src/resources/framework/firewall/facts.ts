@@ -11,7 +11,7 @@ import {
 } from "../accounts/ssh-connection.ts";
 import { type FactQuery, isPlanRead, type ReadResult } from "../fact-query.ts";
 import { buildSectionsScript, parseSections, type Sections } from "../query-output-sections.ts";
-import type { FollowUpHooks } from "../step-definition.ts";
+import type { FollowUpHooks } from "../read-hooks.ts";
 import { definiteValue, type Planned } from "../typed-settings.ts";
 import type { FirewallBackend, FirewallSnapshot } from "./firewall.ts";
 import { firewalld } from "./firewalld.ts";

@@ -13,7 +13,7 @@ import type { FactQuery } from "../fact-query.ts";
 import { useSharedQuery } from "../fact-query.ts";
 import { describeKeptFiles, describeLostEdits } from "../modified-content.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
-import type { ReadFailureRequest } from "../step-definition.ts";
+import type { ReadFailureRequest } from "../read-hooks.ts";
 import { checkInPlaceWrite, warnAboutHardLinks } from "./file-write-settings.ts";
 import { pathConflictWarning } from "./path-conflict.ts";
 import { buildPathsScript, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";

@@ -3,10 +3,11 @@
 import { omittedResultPattern } from "../../../diagnostics/result-masker.ts";
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { bool } from "../../../values/schema/schema.ts";
+import type { CommonDefinition, Problems } from "../common-definition.ts";
 import { defineStep } from "../define-step.ts";
+import type { DisplayHooks } from "../display-hooks.ts";
 import type { FactQuery } from "../fact-query.ts";
 import type { IdHooks, OccupancyHooks } from "../occupancy-hooks.ts";
-import type { CommonDefinition, DisplayHooks, Problems } from "../step-definition.ts";
 import { reportReadFailure } from "../step-lifecycle.ts";
 import type { PartialValues, Planned, SettingDeclarations, Stored } from "../typed-settings.ts";
 

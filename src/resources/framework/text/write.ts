@@ -13,8 +13,8 @@ import { type ReadResult, unreadable } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode, toOctalMode } from "../paths/settings.ts";
+import type { ReadFailureRequest } from "../read-hooks.ts";
 import { asDiagnostic, markPersistent, notKnownYet, readFailureRefusal } from "../setting-diagnostics.ts";
-import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
 
