@@ -123,12 +123,9 @@ export { isDelegated } from "./host-lifecycle/removal-evidence.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
 export { createLostRunCheck } from "./handlers/missed-handlers.ts";
 export { describeRun } from "./handlers/describe-run.ts";
-export {
-  describeLeftAccess,
-  describeStoredHost,
-  describeWeakening,
-  leftAccessAdvice,
-} from "./objects/weakened-security.ts";
+export { describeStoredHost } from "./objects/describe-stored-host.ts";
+export { describeLeftAccess, leftAccessAdvice } from "./objects/left-access.ts";
+export { describeWeakening } from "./objects/weakened-security.ts";
 export {
   type EphemeralResourceProvider,
   ephemeralResourceSchemas,

@@ -14,7 +14,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { toModelStep } from "../claims/model-step.ts";
 import { appliesObject, findHost, isEnabledObject, toRemoval } from "../forecast/instance-transition.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
-import { describeStoredHost } from "../objects/weakened-security.ts";
+import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import { getRestoreName } from "../restore/index.ts";
 import type { Change } from "../review/change.ts";

@@ -7,8 +7,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { getSshBlock } from "../../host/login/index.ts";
 import { revokesExistingAccess } from "../../revision/plan-decision.ts";
 import { prependDiagnostics } from "../apply/apply-response.ts";
+import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { getKeepReason, revokesAccess } from "../objects/object-removal.ts";
-import { describeStoredHost } from "../objects/weakened-security.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";

@@ -11,7 +11,7 @@ import { getFields, getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
-import { describeStoredHost } from "../objects/weakened-security.ts";
+import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { identifyMachine, identifyObject, identifyRun, parseStepAddress } from "../objects/work-identity.ts";
 import { listStrings } from "../provider-settings.ts";
 import type { Change } from "./change.ts";

@@ -3,7 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { describeStoredHost } from "../objects/weakened-security.ts";
+import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { identifyMachine, identifyRun, parseStepAddress } from "../objects/work-identity.ts";
 import type { Change } from "./change.ts";
 
