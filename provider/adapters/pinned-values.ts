@@ -3,7 +3,6 @@
  * instance again during the apply, when the host may offer other values, and rejects a result that differs.
  */
 
-import { groupBy } from "../../src/values/group-by.ts";
 import { getFields, isWhollyKnown, setPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { pinnedAttributes } from "../../src/values/schema/attribute-flags.ts";
@@ -26,7 +25,7 @@ export function createPinnedValueRestorer(
 ): (planned: Value) => Value {
   const names = pinnedAttributes(schema);
   if (names.length === 0) return (planned) => planned;
-  const byInstance = groupBy(changes, ({ planned }) => getInstanceKey(planned));
+  const byInstance = Map.groupBy(changes, ({ planned }) => getInstanceKey(planned));
   return (planned) =>
     names.reduce((object, name) => {
       const saved = (byInstance.get(getInstanceKey(planned)) ?? []).map(

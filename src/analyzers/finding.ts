@@ -1,7 +1,6 @@
 /** @module Defines findings, which are rule violations together with their severity and source location. */
 import type { Diagnostic, Severity } from "../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../diagnostics/source.ts";
-import { groupBy } from "../values/group-by.ts";
 import { compareText } from "../values/set-order.ts";
 import type { RuleDescription } from "./analyzer.ts";
 
@@ -52,7 +51,7 @@ export const getUnallowedFindings = ({ findings }: PlanAnalysisResult): readonly
 
 /** Merges findings that have the same rule, message and location, and sorts the result by file and position. */
 export function mergeFindings(findings: readonly Finding[]): readonly Finding[] {
-  const same = groupBy(findings, ({ rule, undecided, message, range, allowed }) =>
+  const same = Map.groupBy(findings, ({ rule, undecided, message, range, allowed }) =>
     JSON.stringify([rule.id, undecided, message, range?.file.name, range?.start, allowed]),
   );
   return [...same.values()]

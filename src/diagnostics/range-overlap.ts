@@ -1,10 +1,9 @@
 /** @module Checks efficiently whether a source range overlaps any range in a large set. */
-import { groupBy } from "../values/group-by.ts";
 import type { SourceRange } from "./source.ts";
 
 /** Creates a function that checks whether a range overlaps or is adjacent to any of `ranges`. */
 export function createOverlapTest(ranges: readonly SourceRange[]): (range: SourceRange) => boolean {
-  const byFile = groupBy(ranges, ({ file }) => file);
+  const byFile = Map.groupBy(ranges, ({ file }) => file);
   const merged = new Map([...byFile].map(([file, fileRanges]) => [file, mergeRanges(fileRanges)]));
   return ({ file, start, end }) => {
     const fileRanges = merged.get(file) ?? [];

@@ -3,7 +3,6 @@
  * cover all kinds: {@link contradicts} compares claims whose keys overlap, and the edits of one file are run on a copy of it.
  */
 
-import { groupBy } from "../values/group-by.ts";
 import { type Claim, expandEntries, getConfiguredKey, isFilePart } from "./claim.ts";
 import { HostModel, precedes, type Step, type StepClaim } from "./host-model.ts";
 import { getFileKey, getKeyPath, getObjectKey, getProperty, isSameKey, type Key } from "./key.ts";
@@ -150,7 +149,7 @@ export class ConflictFinder<S extends Step> {
   /** Returns at most one conflict for each file that the added steps edit. */
   #compareEdits(steps: readonly S[]): readonly Conflict<S>[] {
     const added = new Set(steps);
-    const files = groupBy(
+    const files = Map.groupBy(
       steps.flatMap(({ claims }) => claims.filter(isFilePart)),
       ({ key }) => getKeyPath(key),
     );

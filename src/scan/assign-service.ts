@@ -2,7 +2,6 @@
 import { posix } from "node:path";
 import { escapeRegExp } from "../lang/regexp/escape-regexp.ts";
 import { listNamedPaths, type Survey, type SurveyedFile } from "../survey/index.ts";
-import { groupBy } from "../values/group-by.ts";
 import type { Handler, Section } from "./capture.ts";
 import { describePath } from "./names.ts";
 
@@ -64,7 +63,7 @@ export class ServiceIndex {
       if (file.type !== "file") return [];
       return listNamedPaths(String(file.content ?? "")).map((path) => ({ path, file }));
     });
-    this.#referrers = groupBy(references, ({ path }) => path);
+    this.#referrers = Map.groupBy(references, ({ path }) => path);
     this.#unitFiles = survey.objects.flatMap((object) => {
       if (object.type !== "file" || object.content === undefined) return [];
       const parsed = parseUnitPath(object.path);

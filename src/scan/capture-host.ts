@@ -2,7 +2,6 @@
 import { posix } from "node:path";
 import { getCronProgram, listFindings, type Survey, type SurveyedUser } from "../survey/index.ts";
 import { formatMode } from "../values/file-mode.ts";
-import { groupBy } from "../values/group-by.ts";
 import { compareText } from "../values/set-order.ts";
 import { ServiceIndex } from "./assign-service.ts";
 import {
@@ -278,7 +277,7 @@ function findCloudInitKeys(survey: Survey): (user: string, key: string) => boole
 
 function captureKeys(survey: Survey): readonly Result[] {
   const isFromCloudInit = findCloudInitKeys(survey);
-  const lines = groupBy(
+  const lines = Map.groupBy(
     select(survey, "key"),
     ({ user, path, key }) => `${user} ${path} ${key.split(/\s+/, 2).join(" ")}`,
   );

@@ -1,7 +1,6 @@
 /** @module Converts the state that the package manager keeps to steps. */
 import { posix } from "node:path";
 import type { Survey, SurveyedFile } from "../survey/index.ts";
-import { groupBy } from "../values/group-by.ts";
 import { compareText } from "../values/set-order.ts";
 import { type CapturedStep, type Result, select } from "./capture.ts";
 import { describePath } from "./names.ts";
@@ -88,7 +87,7 @@ function captureInstallations(survey: Survey): readonly CapturedStep[] {
     );
     return `${packages.get(name)?.isHeld ? "held " : ""}packages${hasRecommended ? " with recommended" : ""}`;
   };
-  const groups = groupBy(
+  const groups = Map.groupBy(
     select(survey, "package")
       .map(({ name }) => name)
       .sort(),

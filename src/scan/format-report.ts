@@ -1,6 +1,5 @@
 /** @module Formats the report of a scan, which lists the copies to review, the secrets, and everything that was not captured. */
 import { sanitizeLine } from "../diagnostics/terminal-text.ts";
-import { groupBy } from "../values/group-by.ts";
 import type { Omission } from "./capture.ts";
 import type { Copy, SecretVariable } from "./merge-hosts.ts";
 
@@ -38,7 +37,7 @@ export function formatReport(
   secrets: readonly SecretVariable[],
   secretsFile: string | undefined,
 ): string {
-  const reviews = [...groupBy(copies, ({ path }) => path)].map(
+  const reviews = [...Map.groupBy(copies, ({ path }) => path)].map(
     ([path, some]) =>
       `- [ ] ${code(path)}: ${some.map(({ location, isInline }) => `${isInline ? "step " : ""}${code(location)}`).join(", ")}`,
   );
@@ -58,7 +57,7 @@ export function formatReport(
   const hosts = [...omissions].flatMap(([host, all]) => [
     `## Not captured on ${code(host)}`,
     ...(all.length === 0 ? ["Everything that the scan found was captured."] : []),
-    ...[...groupBy(all, ({ reason }) => reason)].flatMap(([reason, some]) => [
+    ...[...Map.groupBy(all, ({ reason }) => reason)].flatMap(([reason, some]) => [
       reason,
       some.map(({ subject }) => `- ${code(subject)}`).join("\n"),
     ]),

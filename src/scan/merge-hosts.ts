@@ -5,7 +5,6 @@
 import { posix } from "node:path";
 import { reservedVariableNames } from "../compiler/index.ts";
 import { quote } from "../lang/hcl/print/quote.ts";
-import { groupBy } from "../values/group-by.ts";
 import {
   type CapturedStep,
   compareSteps,
@@ -67,7 +66,7 @@ const mapValues = <T, U>(values: ByHost<T>, convert: (value: T, host: string) =>
 
 /** Returns the value that most hosts have. In a tie, the first host decides. */
 const findMostCommon = (values: ByHost<string>): string =>
-  [...groupBy(values, ([, value]) => value)].sort(([, a], [, b]) => b.length - a.length)[0]![0];
+  [...Map.groupBy(values, ([, value]) => value)].sort(([, a], [, b]) => b.length - a.length)[0]![0];
 
 /** The lists whose order has no meaning, so that their common elements can be written once. */
 const unorderedLists = ["names", "groups"];
@@ -153,7 +152,7 @@ export class MergedHosts {
         .map(([, step]) => step)
         .sort(compareSteps)
         .at(steps[0]![1].kind === "user" ? -1 : 0)!;
-    const merged = [...groupBy(all, ([, step]) => getMergeKey(step)).values()]
+    const merged = [...Map.groupBy(all, ([, step]) => getMergeKey(step)).values()]
       .map((steps) => ({ steps, first: place(steps) }))
       .sort((a, b) => compareSteps(a.first, b.first))
       .map(({ steps, first }) => ({
@@ -166,7 +165,7 @@ export class MergedHosts {
       .sort(([, a], [, b]) => getHandlerRank(a) - getHandlerRank(b));
     const handlerNames = new UniqueNames();
     const handlers = new Map(
-      [...groupBy(notified, ([, { name }]) => name)].map(([key, some]) => [
+      [...Map.groupBy(notified, ([, { name }]) => name)].map(([key, some]) => [
         key,
         {
           ...some[0]![1],

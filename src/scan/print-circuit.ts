@@ -1,7 +1,6 @@
 /** @module Prints the circuit files of a scan. */
 import { formatText } from "../lang/hcl/format/format.ts";
 import { quote } from "../lang/hcl/print/quote.ts";
-import { groupBy } from "../values/group-by.ts";
 import { type Literal, phases, type Section } from "./capture.ts";
 import {
   type MergedCircuit,
@@ -87,7 +86,7 @@ function printCircuit({ name: circuit, steps: all, handlers }: MergedCircuit, lo
     `handler "${name}" {\n${printCondition(when)}${kind} {\n${printSettings(settings)}}\n}\n`;
   const parts = [
     logins,
-    ...[...groupBy(all, ({ section }) => getHeading(section))].flatMap(([heading, steps]) => [
+    ...[...Map.groupBy(all, ({ section }) => getHeading(section))].flatMap(([heading, steps]) => [
       `# ${heading}\n`,
       ...steps.map(printStep),
     ]),

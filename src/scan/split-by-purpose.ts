@@ -2,7 +2,6 @@
  * @module Divides the steps of hosts with different purposes into a shared circuit and one circuit for each purpose. The
  * shared circuit runs first, so it gets only the steps that do not depend on a single purpose.
  */
-import { groupBy } from "../values/group-by.ts";
 import { type Capture, type CapturedStep, compareSteps, getMergeKey } from "./capture.ts";
 import { toIdentifier, UniqueNames } from "./names.ts";
 
@@ -16,7 +15,7 @@ export interface CapturedCircuit {
 export function splitByPurpose(captures: readonly Capture[]): readonly CapturedCircuit[] | undefined {
   const purposes = groupByServices(captures);
   if (purposes.filter(({ services }) => services.length > 0).length < 2) return undefined;
-  const uses = groupBy(
+  const uses = Map.groupBy(
     purposes.flatMap(({ hosts }) => [...new Set(hosts.flatMap(({ steps }) => steps.flatMap(listKeys)))]),
     (key) => key,
   );

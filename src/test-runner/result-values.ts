@@ -2,7 +2,6 @@
 import type { ChangeEffect } from "../engine/json/index.ts";
 import { hasUnknownCondition } from "../revision/skipped-instances.ts";
 import { isEntries } from "../values/compact-entries.ts";
-import { groupBy } from "../values/group-by.ts";
 import { withMark } from "../values/marks.ts";
 import { getStep } from "../values/nested-values.ts";
 import { collectStrings, findRegisteredSecrets } from "../values/secrets/secret-registry.ts";
@@ -96,6 +95,6 @@ function byName(steps: readonly InstanceResult[], describe: (step: InstanceResul
       ? describe(all[0]!)
       : objectValue(new Map(all.map((one) => [one.ownKey ?? "", describe(one)])));
   return objectValue(
-    new Map([...groupBy(steps, ({ member }) => member)].map(([name, all]) => [name, describeAll(all)])),
+    new Map([...Map.groupBy(steps, ({ member }) => member)].map(([name, all]) => [name, describeAll(all)])),
   );
 }

@@ -1,7 +1,6 @@
 /** @module The `database-restart` rule reports plans that restart a database on all hosts at once. */
 
 import { optional } from "valibot";
-import { groupBy } from "../../values/group-by.ts";
 import { asArray } from "../../values/json/json-tree.ts";
 import type { ResourceChange } from "../analyzer.ts";
 import { nonEmptyStrings } from "../loaders/validation.ts";
@@ -30,7 +29,7 @@ export const databaseRestart: BuiltInRule = {
   *analyze({ resource_changes, conn3x }, settings) {
     const named = asArray(settings.databases).map((name) => getServiceName(String(name)));
     const isDatabase = (name: string) => knownDatabase.test(name) || named.includes(name);
-    const installed = groupBy(
+    const installed = Map.groupBy(
       resource_changes.filter((one) => isPresentResource(one, "package") && one.conn3x.effect === "new"),
       getHostName,
     );
@@ -43,7 +42,7 @@ export const databaseRestart: BuiltInRule = {
         )
         .map((service) => ({ service, resource, host: getHostName(resource) ?? "" })),
     );
-    for (const group of groupBy(
+    for (const group of Map.groupBy(
       restarts,
       ({ service, resource }) => `${resource.conn3x.circuit} ${service}`,
     ).values()) {

@@ -1,6 +1,5 @@
 /** @module Helpers that the built-in rules use to inspect resource instances. */
 import { type FirewallRule, ruleFromSettings } from "../../resources/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange, Snapshot } from "../analyzer.ts";
 import { asPlainString } from "../input/redact.ts";
@@ -67,7 +66,7 @@ export const getHostName = (resource: ResourceChange): string | undefined =>
  */
 export function groupByMachine({ resource_changes, conn3x }: Snapshot): Iterable<readonly ResourceChange[]> {
   const wanted = [...resource_changes, ...conn3x.left_out].filter((resource) => isPresentResource(resource));
-  return groupBy(wanted, (resource) => {
+  return Map.groupBy(wanted, (resource) => {
     const { address, port } = getLogin(resource);
     return `${asPlainString(address) ?? resource.conn3x.host}:${port ?? 22}`;
   }).values();

@@ -1,6 +1,5 @@
 /** @module The `unordered-loop` rule reports `for_each` on objects whose order on the host changes their effect. */
 import { isBlocking, parseFirewallRule, rulesOverlap } from "../../resources/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { ResourceChange } from "../analyzer.ts";
 import {
   getKindName,
@@ -48,7 +47,7 @@ export const unorderedLoop: BuiltInRule = {
   *analyze(snapshot) {
     for (const resources of groupByMachine(snapshot)) {
       const candidates = resources.filter((resource) => checks.has(getKindName(resource)));
-      const loops = groupBy(
+      const loops = Map.groupBy(
         candidates,
         ({ address, conn3x }) => `${address.replace(instanceKey, "")} ${conn3x.host}`,
       );

@@ -19,7 +19,6 @@ import {
 import { raw, type Script } from "../../host/shell/script.ts";
 import { formatLogLine, HostError, type Session } from "../../host/ssh/index.ts";
 import { parseDuration } from "../../values/duration.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { AdHocOption, FreezeOption } from "../ad-hoc/ad-hoc-options.ts";
 import { withHostRunner } from "../ad-hoc/host-runner.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
@@ -61,7 +60,7 @@ async function changeFreezes(
   const freezes = new Map<string, Freeze | undefined>();
   const { failed, diagnostics } = await withHostRunner(context, async (runner) => {
     const { project, attribution, report } = runner;
-    const hosts = [...groupBy(runner.hosts, ({ host }) => host).values()].map(selectLogin);
+    const hosts = [...Map.groupBy(runner.hosts, ({ host }) => host).values()].map(selectLogin);
     const toChange = ({ host }: TargetHost): RecordedChange => ({
       ...{ step: freezeStep, host, action: operation, freeze: freezes.get(host) },
       result: freezes.has(host) ? "succeeded" : "failed",

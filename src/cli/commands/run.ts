@@ -6,7 +6,6 @@ import type { TargetHost } from "../../engine/index.ts";
 import { assignBatches, findStopReason, parseHostCount } from "../../host/rollout/host-batches.ts";
 import { parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
 import { formatLogLine } from "../../host/ssh/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
 import { readCommandInput } from "../ad-hoc/read-command-input.ts";
@@ -91,7 +90,7 @@ function planBatches(options: ParsedOptions<BatchOption>, hosts: readonly Target
     sizes.map((size) => parseHostCount(size, hosts.length, 1)!),
   );
   return {
-    batches: [...groupBy(hosts, (target) => batchOf.get(target)).values()],
+    batches: [...Map.groupBy(hosts, (target) => batchOf.get(target)).values()],
     maxFailures: parseHostCount(maxFailures ?? 0, hosts.length, 0)!,
   };
 }

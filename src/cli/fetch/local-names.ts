@@ -2,7 +2,6 @@
 import { isUtf8 } from "node:buffer";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { TargetHost } from "../../engine/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 
 const percentEncode = (bytes: Buffer): string => bytes.toString("hex").toUpperCase().replace(/../g, "%$&");
 
@@ -32,7 +31,7 @@ const toFolderName = (name: string): string =>
  * named `HOST@CIRCUIT`.
  */
 export function nameHostFolders(hosts: readonly TargetHost[]): ReadonlyMap<TargetHost, string> {
-  const byName = groupBy(hosts, ({ host }) => host);
+  const byName = Map.groupBy(hosts, ({ host }) => host);
   return new Map(
     hosts.map((target) => {
       const { host, circuit } = target;

@@ -14,7 +14,6 @@ import {
 import { type AppliedChangeResult, classifyEffect } from "../../engine/json/index.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { withKey } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
 import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
@@ -123,7 +122,7 @@ function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
 function ignoredText(results: readonly AppliedChangeResult[]): string {
   const ignored = results.flatMap(({ status, change }) => (status === "ignored" ? [change] : []));
   if (ignored.length === 0) return "";
-  const steps = [...groupBy(ignored, (change) => formatMemberList([change]))].map(
+  const steps = [...Map.groupBy(ignored, (change) => formatMemberList([change]))].map(
     ([step, changes]) => `${step} on ${formatNameList([...collectHosts(changes)])}`,
   );
   return ` ${ignored.length} ${ignored.length === 1 ? "failure was" : "failures were"} ignored: ${sanitizeText(steps.join("; "))}.`;
@@ -229,13 +228,13 @@ function describeUnappliedElsewhere(
   missed: readonly PlannedChange[],
   name: StepNameFormatter,
 ): readonly string[] {
-  const changesByHost = groupBy(missed, ({ host }) => host);
+  const changesByHost = Map.groupBy(missed, ({ host }) => host);
   const lacking = [...changesByHost].flatMap(([host, changes]) =>
     host === undefined ? [] : [{ host: sanitizeText(host), members: formatMemberList(changes, name) }],
   );
   const hostless = (changesByHost.get(undefined) ?? []).map(({ address }) => sanitizeText(address));
   return [
-    ...[...groupBy(lacking, ({ members }) => members)].map(
+    ...[...Map.groupBy(lacking, ({ members }) => members)].map(
       ([members, hosts]) =>
         `Also not applied on ${formatNameList(hosts.map(({ host }) => host))}: ${members}.\n`,
     ),

@@ -11,7 +11,6 @@ import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { explainReasons, getDriftCause } from "../../engine/json/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getDriftType, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { restoredReason } from "./change-description.ts";
@@ -119,7 +118,7 @@ function describeLoss(change: PlannedChange): string {
 export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], colors: Colors): string {
   const { changes } = plan;
   const compared = selectComparedChanges(changes);
-  const bySetting = groupBy(compared, findDisabledInspection);
+  const bySetting = Map.groupBy(compared, findDisabledInspection);
   const read = bySetting.get(undefined) ?? [];
   const all = collectHosts(changes).size;
   const summarize = (label: string, found: readonly PlannedChange[]) =>

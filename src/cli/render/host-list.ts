@@ -5,7 +5,6 @@ import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { SelectedHosts } from "../../engine/index.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { showValue } from "../../values/format-value.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { Value } from "../../values/value.ts";
 import { renderTable } from "../history/record-text.ts";
 import { toRedactedJson } from "../json/value-json.ts";
@@ -23,7 +22,7 @@ export interface ListedHost extends Omit<SelectedHosts["definitions"][number], "
 function mergeCircuits(hosts: readonly ListedHost[]) {
   const getKey = ({ host, address, vars }: ListedHost) =>
     JSON.stringify([host, toRedactedJson(address), toRedactedJson(vars)]);
-  return [...groupBy(hosts, getKey).values()].map((entries) => ({
+  return [...Map.groupBy(hosts, getKey).values()].map((entries) => ({
     ...entries[0]!,
     circuits: entries.map(({ circuit }) => circuit),
   }));

@@ -5,7 +5,6 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import { type ApplyOutcome, type Plan, type PlannedChange, parseStepPath } from "../../engine/index.ts";
 import { quote } from "../../host/shell/script.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath, stepPath } from "../../values/step-name.ts";
 import { collectHosts } from "./unrefreshed-hosts.ts";
 
@@ -21,12 +20,14 @@ export function renderPendingHandlerAdvice(
   if (pendingHandlers.length === 0) return "";
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const get = (address: string): PlannedChange => changes.get(address)!;
-  const advice = [...groupBy(pendingHandlers, ({ step }) => stepPath(get(step))).values()].flatMap((all) => {
-    const repairs = all.flatMap(({ repairs = [] }) => repairs.map(get));
-    return repairs.length > 0
-      ? suggestRepair(plan, get(all[0]!.step), repairs, width)
-      : all.map(({ step, handler }) => wrapToString(suggestDependency(get(step), get(handler)), width));
-  });
+  const advice = [...Map.groupBy(pendingHandlers, ({ step }) => stepPath(get(step))).values()].flatMap(
+    (all) => {
+      const repairs = all.flatMap(({ repairs = [] }) => repairs.map(get));
+      return repairs.length > 0
+        ? suggestRepair(plan, get(all[0]!.step), repairs, width)
+        : all.map(({ step, handler }) => wrapToString(suggestDependency(get(step), get(handler)), width));
+    },
+  );
   return `\n${[...new Set(advice)].join("\n")}\n`;
 }
 

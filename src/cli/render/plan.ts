@@ -6,7 +6,6 @@ import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost, classifyEffect } from "../../engine/json/index.ts";
 import type { InstancePlanAction } from "../../revision/plan-decision.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
 import { renderSections } from "./circuits/plan-sections.ts";
@@ -88,7 +87,7 @@ export function renderDeferredReads(
   { deferredReads = [] }: Plan,
   { colors, expand }: PlanRenderOptions,
 ): string {
-  const sources = groupBy(deferredReads.toSorted(), (address) =>
+  const sources = Map.groupBy(deferredReads.toSorted(), (address) =>
     expand ? address : address.replace(lastKey, ""),
   );
   const rows = [...sources].map(([source, [first, ...more]]) => {

@@ -8,7 +8,6 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import type { AppliedChangeResult } from "../../engine/json/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { outcomeSummary, renderMaintenanceNotice } from "./apply-outcome.ts";
 import { renderRiskSummary } from "./circuits/risk-summary.ts";
 import {
@@ -125,7 +124,7 @@ function resultListing(
   const planned = createPlanListing(changes, "past");
   const byChange = new Map(results.map((result) => [result.change, result]));
   const reasons = new Map(outcome.failed.map(({ address, reason }) => [address, `failed: ${reason}`]));
-  const problems = groupBy(outcome.diagnostics, ({ address }) => address);
+  const problems = Map.groupBy(outcome.diagnostics, ({ address }) => address);
   const describe = (change: PlannedChange, expand: boolean): InstanceDisplayDetails => {
     const { status, effect } = byChange.get(change)!;
     const description = planned.describe(change, expand);

@@ -4,7 +4,6 @@ import { describeLeftAccess, describeWeakening, leftAccessAdvice } from "../../c
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
 
 /** The wording for each cause of a removal. */
@@ -54,7 +53,7 @@ function warnOfLostProtections({ changes, mode }: Plan): readonly Diagnostic[] {
       .filter(({ decision }) => decision.reasons.some(({ kind }) => kind === "host_removed"))
       .map(toHostKey),
   );
-  const byCause = groupBy(lost, ({ change }) =>
+  const byCause = Map.groupBy(lost, ({ change }) =>
     mode === "destroy" ? causes.destroy : removedHosts.has(toHostKey(change)) ? causes.host : causes.step,
   );
   return [...byCause].map(([{ summary, advice }, protections]) =>
@@ -66,14 +65,14 @@ const toHostKey = ({ circuit, host }: PlannedChange): string => `${circuit} ${ho
 
 /** Returns one paragraph for each set of hosts that lose the same protections. */
 function describeByHost(protections: readonly LostProtection[]): readonly string[] {
-  const hosts = [...groupBy(protections, ({ change }) => change.host)].map(([host, own]) => ({
+  const hosts = [...Map.groupBy(protections, ({ change }) => change.host)].map(([host, own]) => ({
     host,
-    list: [...groupBy(own, ({ effect }) => effect)]
+    list: [...Map.groupBy(own, ({ effect }) => effect)]
       .map(([effect, steps]) => `- ${effect} (${formatNameList([...new Set(steps.map(getStepName))])})`)
       .sort()
       .join("\n"),
   }));
-  return [...groupBy(hosts, ({ list }) => list)].map(([list, group]) => {
+  return [...Map.groupBy(hosts, ({ list }) => list)].map(([list, group]) => {
     const names = group.flatMap(({ host }) => host ?? []);
     return `${names.length === 0 ? "Outside circuits" : `On ${formatNameList(names)}`}:\n${list}`;
   });

@@ -13,7 +13,6 @@ import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { writeFileSync } from "../../platform/files/write.ts";
 import type { ScanTarget } from "../../scan/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { CommandContext } from "../command.ts";
 import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
 import { type ScanDestination, scanError, scanFileMode } from "./scan-destination.ts";
@@ -45,7 +44,7 @@ export async function prepareExistingConfiguration({
     return refuse(
       "The scan of a configured host uses its login, and adds a circuit to the working directory. Remove -out, -private-key and -known-hosts, or specify the host as USER@ADDRESS to write a new configuration.",
     );
-  for (const [circuit, hosts] of groupBy(listed.definitions, (one) => one.circuit)) {
+  for (const [circuit, hosts] of Map.groupBy(listed.definitions, (one) => one.circuit)) {
     const block = findCircuitBlock(configuration, circuit);
     if (block === undefined || !names.every((name) => hosts.some(({ host }) => host === name))) continue;
     const source = copyLogins(block, hosts.length === names.length ? undefined : names);

@@ -4,7 +4,6 @@ import type { Colors } from "picocolors/types";
 import { getInstanceSubject } from "../../engine/index.ts";
 import { plainJson } from "../../engine/json/index.ts";
 import { formatResourceAddress, parseAddress, withKey } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
 import { createLineFormatter } from "../json/ui-line.ts";
 import { toRedactedJson } from "../json/value-json.ts";
@@ -24,7 +23,7 @@ export function formatComparison(comparison: SnapshotComparison, colors: Colors)
     mark: marks[status],
     body: sides === undefined ? [] : entryDiffLines(sides.before, sides.after, [], 1, style),
   }));
-  const groups = groupBy(entries, ({ name, mark, body }) => JSON.stringify([name, mark, body]));
+  const groups = Map.groupBy(entries, ({ name, mark, body }) => JSON.stringify([name, mark, body]));
   const lines = [...groups.values()].flatMap((group) => {
     const { name, mark, body } = group[0]!;
     const hosts = group.flatMap(({ host }) => host ?? []);

@@ -15,7 +15,6 @@ import {
 } from "../../engine/history/index.ts";
 import type { RunFilterOptions } from "../../engine/index.ts";
 import type { CheckResult, CheckStatus, ScheduleTiming } from "../../fleet/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { renderTable } from "../history/record-text.ts";
 import { formatHostCount } from "../render/unrefreshed-hosts.ts";
 import type { WorkspaceStatus } from "./workspace-status.ts";
@@ -59,7 +58,7 @@ const formatState = (state: HostState): string => (state === "uninspected" ? "no
 
 /** Returns a sentence such as `3 hosts: 1 failed, 2 ok.` */
 export function describeHosts(hosts: readonly HostStatus[]): string {
-  const groups = groupBy(hosts, ({ state }) => state);
+  const groups = Map.groupBy(hosts, ({ state }) => state);
   const counts = hostStates.flatMap((state) =>
     groups.has(state) ? `${groups.get(state)!.length} ${formatState(state)}` : [],
   );
@@ -86,11 +85,13 @@ function renderHosts(
     lastCheck ? formatAge(lastCheck.started, now) : "-",
   ]);
   const problems = shown.flatMap(({ name, problems }) => problems.map((problem) => ({ name, ...problem })));
-  const causes = [...groupBy(problems, ({ step, reason }) => `${step} ${reason}`).values()].map((group) => {
-    const names = group.map(({ name }) => name);
-    const line = `${group[0]!.step} on ${isExpanded ? names.join(", ") : formatNameList(names)}: ${group[0]!.reason}`;
-    return `${wrapToString(sanitizeLine(line), width - 2).replaceAll("\n", "\n  ")}\n`;
-  });
+  const causes = [...Map.groupBy(problems, ({ step, reason }) => `${step} ${reason}`).values()].map(
+    (group) => {
+      const names = group.map(({ name }) => name);
+      const line = `${group[0]!.step} on ${isExpanded ? names.join(", ") : formatNameList(names)}: ${group[0]!.reason}`;
+      return `${wrapToString(sanitizeLine(line), width - 2).replaceAll("\n", "\n  ")}\n`;
+    },
+  );
   const listed = isExpanded ? causes : causes.slice(0, maxFindings);
   const isShortened = shown.length < hosts.length || listed.length < causes.length;
   return [

@@ -9,7 +9,6 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Event, EventSubject, Plan, PlannedChange } from "../../engine/index.ts";
 import { type ChangeEffect, classifyEffect, isBookkeeping } from "../../engine/json/index.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 import { displayName } from "../../values/step-name.ts";
 import {
@@ -126,7 +125,7 @@ export class ProgressLog {
         // Deletions run before all other changes, so they must not wait for them.
         getScheduledAction(decision) === "delete",
       ].join(" ");
-    for (const instances of groupBy(changing, getKey).values()) {
+    for (const instances of Map.groupBy(changing, getKey).values()) {
       addGroup(this.#groups, instances);
       addGroup(
         this.#deletions,
@@ -172,7 +171,7 @@ export class ProgressLog {
   #printResults(group: StepGroup): void {
     clearTimeout(this.#held.get(group));
     this.#held.delete(group);
-    const byResult = groupBy(
+    const byResult = Map.groupBy(
       group.results.splice(0),
       (event) => describeResult(event, this.#options) + formatReport(event),
     );

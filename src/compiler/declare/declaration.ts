@@ -4,7 +4,6 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { ModulePathSegment } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
@@ -236,8 +235,9 @@ export interface ModuleCallDeclaration
 /** A step or module call. Unlike handlers, both run in source order. */
 export type StepOrModuleCall = StepDeclaration | ModuleCallDeclaration;
 
-const groupByName = memoize((members: readonly { readonly name: string }[]) =>
-  groupBy(members, ({ name }) => name),
+const groupByName = memoize(
+  (members: readonly { readonly name: string }[]): ReadonlyMap<string, readonly unknown[]> =>
+    Map.groupBy(members, ({ name }) => name),
 );
 
 /** Returns the steps, handlers or module calls of a list that have a name, without searching the list each time. */

@@ -10,7 +10,6 @@
 import { print } from "../../lang/hcl/print/print-expression.ts";
 import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
 import type { Expression, ObjectExpression, ObjectItem } from "../../lang/hcl/syntax-tree.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 
@@ -34,9 +33,9 @@ const isFoldable = ({ items, start }: ObjectExpression, bound: LoopVariableNames
 
 function fold(object: ObjectExpression, bound: LoopVariableNames): Expression | undefined {
   const build = buildAt(object);
-  const groups = [...groupBy(object.items, (item) => print(generalise(item, bound)).text).values()].filter(
-    (group) => group.length >= minimumCount,
-  );
+  const groups = [
+    ...Map.groupBy(object.items, (item) => print(generalise(item, bound)).text).values(),
+  ].filter((group) => group.length >= minimumCount);
   if (groups.length === 0) return undefined;
   const loops = groups.map((group) =>
     build.forObject({

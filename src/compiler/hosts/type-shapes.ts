@@ -1,6 +1,5 @@
 /** @module Describes the possible forms of a host or `ssh` value and of its elements, and derives them from a type. */
 import type { Expression, ObjectExpression } from "../../lang/hcl/syntax-tree.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoizeByString, once } from "../../values/memoize.ts";
 import { literalKey } from "./literal-expressions.ts";
 
@@ -47,7 +46,7 @@ export function describeObject(
   infer: (value: Expression) => Structure,
 ): Structure {
   const members = items.map(({ key, value }) => ({ name: literalKey(key), structure: infer(value) }));
-  const byName = groupBy(members, ({ name }) => name);
+  const byName = Map.groupBy(members, ({ name }) => name);
   const union = (some: Readonly<typeof members>) => unionStructures(some.map(({ structure }) => structure));
   const selectAny = once(() => union(members));
   const names = [...byName.keys()];

@@ -9,7 +9,6 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { buildCallLocals, lowerCall } from "../calls/compile-module-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
 import { checkCollectionTypes } from "../check/collection-types.ts";
@@ -305,7 +304,7 @@ function lowerMembers(
 
 /** Returns the notifications of the circuit's own handlers by handler name, in execution order. */
 const groupNotifications = (circuit: CircuitDeclaration) =>
-  groupBy(
+  Map.groupBy(
     listStepsAndCalls(circuit).flatMap((step) =>
       step.notify.flatMap(({ handler, isForwarded }) => (isForwarded ? [] : { step, handler })),
     ),

@@ -2,7 +2,6 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { groupBy } from "../../values/group-by.ts";
 import {
   type CircuitDeclaration,
   followsHandlers,
@@ -29,7 +28,7 @@ export function orderMembers(circuit: CircuitDeclaration): readonly ExecutionOrd
   const { handlers } = circuit;
   const steps = listStepsAndCalls(circuit).filter((step) => !followsHandlers(step));
   const waiting = findFirstDependents(steps);
-  const byDependent = groupBy(handlers, ({ name }) => waiting.get(name));
+  const byDependent = Map.groupBy(handlers, ({ name }) => waiting.get(name));
   const handlersBefore = (step: StepOrModuleCall | undefined): ExecutionOrderEntry[] =>
     (byDependent.get(step) ?? []).map((member) => ({ role: "handler", member }));
   return [

@@ -4,7 +4,6 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { queryHost } from "../hosts/query-host.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { ConvergeResult } from "./converge.ts";
@@ -51,7 +50,7 @@ export async function runFinalChecks(context: ProviderContext): Promise<readonly
       }
     }),
   );
-  return [...groupBy(results.flat(), ({ report }) => report)].flatMap(([report, own]) =>
+  return [...Map.groupBy(results.flat(), ({ report }) => report)].flatMap(([report, own]) =>
     // A warning covers all hosts, and points to the first step that requested the check.
     report(own).map((warning) => ({ ...warning, ...(own[0]!.address && { address: own[0]!.address }) })),
   );

@@ -4,7 +4,6 @@ import { isOnObject } from "../../model/claim.ts";
 import { HostModel } from "../../model/host-model.ts";
 import { containsKey, startsWithPath } from "../../model/key.ts";
 import { kinds } from "../../resources/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { Value } from "../../values/value.ts";
 import { listCovers, mayCover } from "../covers/list-covers.ts";
 import { findHost, getExtent, isEnabledObject } from "../forecast/instance-transition.ts";
@@ -18,7 +17,7 @@ export function findUsedObjects<I extends { readonly type: string; readonly obje
   instances: readonly I[],
 ): readonly (readonly [user: I, owner: I])[] {
   const enabled = instances.filter(({ object }) => isEnabledObject(object));
-  return [...groupBy(enabled, ({ type, object }) => findHost(type, object)).values()].flatMap((local) => {
+  return [...Map.groupBy(enabled, ({ type, object }) => findHost(type, object)).values()].flatMap((local) => {
     if (!local.some(({ type }) => mayBeUsed(type) || mayCover(type))) return [];
     const steps = local.map((instance) => ({
       instance,

@@ -4,7 +4,6 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { findCoveringKey } from "../../model/covers.ts";
 import { precedes } from "../../model/host-model.ts";
 import { getKeyPath, getProperty, includesKey } from "../../model/key.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { displayName, stepName } from "../../values/step-name.ts";
 import { findHost, toApply } from "../forecast/instance-transition.ts";
 import type { Change } from "../review/change.ts";
@@ -13,7 +12,7 @@ import type { Change } from "../review/change.ts";
 export function findHiddenSteps(changes: readonly Change[]): readonly Diagnostic[] {
   const mounts = changes.filter((one) => one.decision.covers).map(toApply);
   if (mounts.length === 0) return [];
-  const byHost = groupBy(changes, ({ type, after }) => findHost(type, after));
+  const byHost = Map.groupBy(changes, ({ type, after }) => findHost(type, after));
   return mounts.flatMap((mount) =>
     byHost.get(mount.host)!.flatMap((change) => {
       const [step, { decision, subject }] = [toApply(change), mount.change];

@@ -15,7 +15,6 @@ import { kinds } from "../../resources/index.ts";
 import { type FileDiff, hideFileDiff } from "../../revision/file-diff.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -59,7 +58,7 @@ export function diffEditsInSequence<C extends Change & Verdict>(
 ): ReadonlyMap<C, readonly FileDiff[]> {
   if (isCheckoutUntrusted()) return new Map();
   const edits = listEdits(changes.filter(({ currentFiles, priorPrivate }) => currentFiles && priorPrivate));
-  const byFile = groupBy(edits, ({ file }) => file);
+  const byFile = Map.groupBy(edits, ({ file }) => file);
   const diffs = new Map<C, FileDiff[]>();
   for (const { change, file } of edits)
     if (leavesPrior(change) || byFile.get(file)!.length > 1) diffs.set(change, []);

@@ -16,7 +16,6 @@ import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import type { ChangeReasonKind } from "../../revision/plan-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { deletesObject, isEnabledObject } from "../forecast/instance-transition.ts";
@@ -62,7 +61,7 @@ export function findNotifiedByRemovals<C extends Change>(changes: readonly C[], 
   const removals = changes.filter(removesStep);
   const intact = new Set(all.map(({ before }) => getOwnerRevision(before)));
   for (const removal of removals) intact.delete(getOwnerRevision(removal.before));
-  const byScope = groupBy(removals, getScope);
+  const byScope = Map.groupBy(removals, getScope);
   return ending.filter((handler) =>
     isNull(handler.before)
       ? byScope.has(getScope(handler))

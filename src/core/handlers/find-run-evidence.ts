@@ -16,7 +16,6 @@ import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts"
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { isRequested } from "../../revision/plan-decision.ts";
 import { hasLiveCondition } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
@@ -56,16 +55,16 @@ export function findRunEvidence<C extends Change>(
   const found = new Map<C, RunEvidence>();
   for (const change of changes) if (isImageEvent(change)) found.set(change, { obstacle: imageObstacle });
   const ending = new Set(findNotifiedByRemovals(changes, all));
-  const handlers = groupBy(
+  const handlers = Map.groupBy(
     changes.filter((change) => !found.has(change) && (ending.has(change) || listNeeds(change).length > 0)),
     (change) => findHost(change.type, getHandlerObject(change)),
   );
   if (handlers.size === 0) return found;
-  const declared = groupBy(
+  const declared = Map.groupBy(
     all.filter(({ after }) => !isNull(after)),
     ({ type, after }) => findHost(type, after),
   );
-  const removed = groupBy(
+  const removed = Map.groupBy(
     changes.filter((change) => removesObject(change) !== "no"),
     ({ type, before }) => findHost(type, before),
   );

@@ -13,7 +13,6 @@ import { kinds } from "../../resources/index.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { isNull } from "../../values/value.ts";
 import { findHost, toRemoval } from "../forecast/instance-transition.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
@@ -42,7 +41,7 @@ export function reportMissedCommands(
 ): readonly Diagnostic[] {
   if (!all.some(endsHandler)) return [];
   const changes = all.filter(({ outside }) => !outside).map((one) => ({ ...one, ...verdicts.get(one), one }));
-  const removals = groupBy(changes.filter(removesStep), ({ before }) => getOwnerRevision(before));
+  const removals = Map.groupBy(changes.filter(removesStep), ({ before }) => getOwnerRevision(before));
   const running = new Set(
     changes.filter((one) => getEffect(one) && decideHandlerRun(one).outcome === "runs").map(getEffect),
   );

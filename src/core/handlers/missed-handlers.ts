@@ -8,7 +8,6 @@ import { kinds } from "../../resources/index.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { toModelStep } from "../claims/model-step.ts";
@@ -39,7 +38,7 @@ export function withdrawFinalRuns(changes: readonly Change[], verdicts: Map<Chan
     ([change, { decision }]) => decideHandlerRun({ ...change, decision }).moment === "after_steps",
   );
   if (deleted.length === 0) return;
-  const byHost = groupBy(changes, getHost);
+  const byHost = Map.groupBy(changes, getHost);
   for (const [handler] of deleted) {
     const errors = isCovered(handler, byHost.get(getHost(handler))!) ? undefined : [lostRunError(handler)];
     verdicts.set(handler, { decision: { ...handler.decision, runEvidence: undefined }, errors });

@@ -11,7 +11,6 @@ import {
   parseLaterEdits,
 } from "../../resources/framework/later-edits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { at, pathEquals } from "../../values/path.ts";
 import { changeObject } from "../apply/change-object.ts";
 import { type ConvergeResult, outdatedOnboardingError } from "../apply/converge.ts";
@@ -47,7 +46,7 @@ export async function applyLaterEdits(
     if (old?.has(path)) getDeliveries(context, session).restored.add(path);
   const { done } = work.progress;
   const outcomes: { path: string; delivered: string; isComplete: boolean }[] = [];
-  for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
+  for (const [path, edits] of Map.groupBy(parseLaterEdits(after), (edit) => edit.path)) {
     const delivered = findFile(kind, desired, { state: "present", facts: result.facts }, path)?.delivered;
     const proven = old?.get(path)?.edited === undefined ? [] : parseLaterEdits(before);
     if (delivered !== undefined)

@@ -22,7 +22,6 @@ import {
 import { getOwnPath } from "../../resources/framework/paths/path-traits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getNameBelow } from "../../values/host-path.ts";
 import { once } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -166,7 +165,7 @@ async function withPredictedRecords(
 ): Promise<EditedFileRecords> {
   const all = new Map(records);
   if (found.state !== "present") return all;
-  for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
+  for (const [path, edits] of Map.groupBy(parseLaterEdits(after), (edit) => edit.path)) {
     const { delivered, actual: edited } = findFile(kind, settings, found, path) ?? {};
     if (all.has(path) || edited === undefined || delivered === undefined || delivered === edited) continue;
     const content = await loadDeliveredContent(kind, settings, found, { path, sha256: delivered });

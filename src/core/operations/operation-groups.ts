@@ -2,7 +2,7 @@
 
 import type { NewFileUploadRequest } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
-import { adjacentGroups } from "../../values/group-by.ts";
+import { adjacentGroups } from "../../values/adjacent-groups.ts";
 import { fitsPipeline, isInlinePut } from "./pipeline-operations.ts";
 import { isOrderedWait } from "./wait-for.ts";
 

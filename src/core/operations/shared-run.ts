@@ -8,7 +8,6 @@ import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import { kinds } from "../../resources/index.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -58,12 +57,12 @@ export async function runTogether(
 const startRuns = memoize((members: readonly RunMember[]) => {
   const toCommand = ({ request }: RunMember) =>
     JSON.stringify({ ...request, host: 0, vars: 0, secretVars: 0 });
-  const byHost = groupBy(members, (member) => `${member.request.host} ${toCommand(member)}`);
+  const byHost = Map.groupBy(members, (member) => `${member.request.host} ${toCommand(member)}`);
   const keys = new Map(
     [...byHost.values()].flatMap((same) => same.map((one, i) => [one, i + toCommand(one)])),
   );
   return new Map(
-    [...groupBy(members, (member) => keys.get(member)).values()].flatMap((group) => {
+    [...Map.groupBy(members, (member) => keys.get(member)).values()].flatMap((group) => {
       const running = run(group);
       return group.map((member, i) => [member, running.then((results) => results[i]!)] as const);
     }),

@@ -12,7 +12,6 @@ import { type Freeze, parseFreeze, printFreeze } from "../../host/shell/freeze-f
 import { parseRestoreMarkers, type RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { raw, script, tidy } from "../../host/shell/script.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { MachineId } from "../stored/machine-id.ts";
 
@@ -220,7 +219,7 @@ async function queryIdentity(session: ReadOnlySession): Promise<MachineIdentity>
     running: boot && network ? hashMachineId(`${machine} ${hostKey} ${boot} ${network}`) : undefined,
     restoreMarkers: parseRestoreMarkers(output),
     freeze: parseFreeze(output),
-    changeRecords: groupBy(parseChangeRecords(output), (name) => name.split(".")[0]!),
+    changeRecords: Map.groupBy(parseChangeRecords(output), (name) => name.split(".")[0]!),
   };
 }
 

@@ -9,7 +9,6 @@ import { HostModel, type StepClaim } from "../../model/host-model.ts";
 import { containsKey, getFileKey, getKeyPath, getProperty, type Key, propertyKey } from "../../model/key.ts";
 import { knownStrings } from "../../resources/framework/known-setting-values.ts";
 import { kinds } from "../../resources/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getNameBelow } from "../../values/host-path.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, isConfigurable } from "../../values/schema/schema.ts";
@@ -51,7 +50,7 @@ export async function withDeliveredFiles(
   if (listDeliveredFiles === undefined || !changes.some(canListFiles)) return changes;
   const own = changes.filter((change) => !change.outside && isCompared(change));
   const contested = new Set(
-    [...groupBy(own, ({ after }) => getHostIdentity(getSshBlock(after))).values()].flatMap(listContested),
+    [...Map.groupBy(own, ({ after }) => getHostIdentity(getSshBlock(after))).values()].flatMap(listContested),
   );
   if (contested.size === 0) return changes;
   return Promise.all(

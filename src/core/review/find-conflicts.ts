@@ -4,7 +4,6 @@ import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { ConflictFinder } from "../../model/conflicts.ts";
 import type { StepClaim } from "../../model/host-model.ts";
 import { getKeyPath } from "../../model/key.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { getFields, getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -23,7 +22,7 @@ const getHost = ({ after }: DeclaredInstance) => getHostIdentity(getSshBlock(aft
 export function findConflicts(instances: readonly DeclaredInstance[]): readonly Diagnostic[] {
   if (!instances.some(mayChangeHost)) return [];
   const search = cacheConflictSearch((here) => createHostSearch()(here));
-  return [...groupBy(instances, getHost)].flatMap(([host, here]) =>
+  return [...Map.groupBy(instances, getHost)].flatMap(([host, here]) =>
     host !== undefined && here.some(mayChangeHost) ? search(here) : [],
   );
 }

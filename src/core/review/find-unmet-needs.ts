@@ -7,7 +7,6 @@ import { HostModel } from "../../model/host-model.ts";
 import { containsKey, getFileKey, getKeyPath, isPathKey } from "../../model/key.ts";
 import { findBreakingTransition, mayRecreate } from "../../model/needs.ts";
 import { kinds } from "../../resources/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull } from "../../values/value.ts";
@@ -39,11 +38,11 @@ export function findUnmetNeeds(
   const getHost = ({ type, before, after }: Change) => findHost(type, isNull(after) ? before : after);
   const deleting = new Set(changes.filter(mayDeleteFile).map(getHost));
   if (deleting.size === 0) return errors;
-  const changesByHost = groupBy(changes, getHost);
+  const changesByHost = Map.groupBy(changes, getHost);
   const declared = all.filter(
     (one) => !one.outside && isEnabledObject(one.after) && !one.decision.isSuspended,
   );
-  for (const [host, instances] of groupBy(declared, getHost)) {
+  for (const [host, instances] of Map.groupBy(declared, getHost)) {
     if (host === undefined || !deleting.has(host)) continue;
     const steps = instances.map(toApply);
     const transitions = [

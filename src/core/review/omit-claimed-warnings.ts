@@ -2,7 +2,6 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { HostModel } from "../../model/host-model.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { toModelStep } from "../claims/model-step.ts";
@@ -25,7 +24,7 @@ export function omitClaimedWarnings(
 ): readonly Diagnostic[] {
   if (diagnostics.every(({ key }) => key === undefined)) return diagnostics;
   const instances = listInstances().filter(({ object }) => !isNull(object));
-  const byHost = groupBy(instances, ({ object }) => getHostIdentity(getSshBlock(object)));
+  const byHost = Map.groupBy(instances, ({ object }) => getHostIdentity(getSshBlock(object)));
   const neighbours = new Map([...byHost.values()].flatMap((all) => all.map(({ address }) => [address, all])));
   const getModel = memoize((all: readonly Instance[]) => new HostModel(all.map(toStep)));
   return diagnostics.filter(

@@ -3,7 +3,6 @@ import { posix } from "node:path";
 import type { Claim } from "../../model/claim.ts";
 import { HostModel, precedes } from "../../model/host-model.ts";
 import { getKeyPath, getProperty, pathKey } from "../../model/key.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { type DeclaredInstance, type ModelStep, toModelStep } from "../claims/model-step.ts";
 
 /** The maximum number of symbolic links that the kernel follows in one path. See path_resolution(7). */
@@ -43,7 +42,7 @@ export class PlannedLinks {
   }
 
   #resolveStep(step: ModelStep): ModelStep {
-    const paths = groupBy(step.claims, ({ key, configuredKey }) => getKeyPath(configuredKey ?? key));
+    const paths = Map.groupBy(step.claims, ({ key, configuredKey }) => getKeyPath(configuredKey ?? key));
     const names = [...paths].flatMap(([path, claims]) => {
       const real = path && this.#follow(path, step, claims);
       return real === path ? [] : [[path, real]];

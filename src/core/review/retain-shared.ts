@@ -18,7 +18,6 @@ import { sharedAccount } from "../../resources/framework/ownership.ts";
 import { kinds } from "../../resources/index.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import { type Decision, getRevocation, type KeepOnHostReason } from "../../revision/plan-decision.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isWithinPath } from "../../values/path.ts";
@@ -39,7 +38,7 @@ import type { Verdict } from "./verdict.ts";
 export function retainShared(changes: readonly Change[]): Map<Change, Verdict> {
   const verdicts = new Map<Change, Verdict>();
   const getHosts = once(() => {
-    const byHost = groupBy(changes, ({ after }) => getEndpoint(getFields(after)?.get("ssh")) ?? "");
+    const byHost = Map.groupBy(changes, ({ after }) => getEndpoint(getFields(after)?.get("ssh")) ?? "");
     return new Map([...byHost].map(([host, declared]) => [host, new DeclaredObjects(declared)]));
   });
   for (const change of changes) {

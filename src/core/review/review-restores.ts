@@ -4,7 +4,6 @@ import { kinds } from "../../resources/index.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
 import type { RunObstacle } from "../../revision/handlers/run-evidence.ts";
 import { isRequested, unrestorableNote } from "../../revision/plan-decision.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { appliesObject } from "../forecast/instance-transition.ts";
@@ -26,8 +25,8 @@ const markUnrestorable = <C extends Change>(step: C) =>
 export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip: boolean) {
   const applied = changes.filter(appliesObject);
   const allSteps = applied.filter(({ type }) => kinds.get(type)?.role === "step" && !isCheck(type));
-  const byHost = groupBy(allSteps, ({ subject }) => subject.host);
-  const removals = groupBy(
+  const byHost = Map.groupBy(allSteps, ({ subject }) => subject.host);
+  const removals = Map.groupBy(
     changes.filter((one) => removesObject(one) !== "no" && one.decision.keeps === undefined),
     ({ subject }) => subject.host,
   );

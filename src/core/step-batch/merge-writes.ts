@@ -1,6 +1,6 @@
 /** @module Merges adjacent edits of the same file in a step batch, so that the file is written only once. */
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
-import { adjacentGroups } from "../../values/group-by.ts";
+import { adjacentGroups } from "../../values/adjacent-groups.ts";
 import { decideOperations } from "../apply/converge.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
 import { predictInBatch } from "./predict-in-batch.ts";

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { HostError, PipelineAbortedError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
-import { adjacentGroups } from "../../values/group-by.ts";
+import { adjacentGroups } from "../../values/adjacent-groups.ts";
 import { type ConvergeResult, readAfterApply, unchangedResult, verifiedResult } from "../apply/converge.ts";
 import type { OutcomeReporter } from "../apply/execute-steps.ts";
 import { isEditConflict } from "../apply/repeat-on-conflict.ts";

@@ -9,7 +9,6 @@ import { containsPlaceholder } from "../../revision/content-placeholder.ts";
 import { findIneffectiveIgnores, validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isEntries } from "../../values/compact-entries.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getFields, getPath, isElements, isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
@@ -104,7 +103,7 @@ const getBlockChecks = memoize((schema: BlockSchema): BlockValidationRules => {
     checked: Object.entries(schema.attributes).flatMap(([name, { check }]) =>
       check === undefined ? [] : [[name, check] as const],
     ),
-    groups: [...groupBy(grouped, ([, { oneOf }]) => oneOf).values()].map((group) =>
+    groups: [...Map.groupBy(grouped, ([, { oneOf }]) => oneOf).values()].map((group) =>
       group.map(([name]) => name),
     ),
     blocks: Object.entries(schema.blocks),

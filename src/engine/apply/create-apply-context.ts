@@ -1,6 +1,5 @@
 /** @module Builds the state that the tasks of an apply share. */
 
-import { groupBy } from "../../values/group-by.ts";
 import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
@@ -120,7 +119,7 @@ function groupByHostBatch(
     if (rank !== undefined && rank < (firstRanks.get(subject.host) ?? ranks.size))
       firstRanks.set(subject.host, rank);
   }
-  return groupBy(instances, ({ subject: { circuit, host = "" } }) => {
+  return Map.groupBy(instances, ({ subject: { circuit, host = "" } }) => {
     // A later check would mistake the changes of an earlier circuit for drift, such as the files of a new package.
     const isChangedEarlier = (firstRanks.get(host) ?? ranks.size) < (ranks.get(circuit ?? "") ?? 0);
     const batch = isChangedEarlier ? 0 : getCircuitFleet({ hostSchedules }, circuit)?.batchOf.get(host);

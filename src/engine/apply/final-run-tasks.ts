@@ -3,7 +3,6 @@
  * of their circuit, and precede the end of its maintenance.
  */
 
-import { groupBy } from "../../values/group-by.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isFinalRun } from "../plan/planned-instance.ts";
 import type { ApplyTaskGroup, TaskGraphInput } from "./apply-task.ts";
@@ -25,7 +24,7 @@ export function withFinalRuns(
   const handlers = work.deletes.filter(isFinalRun).reverse();
   if (handlers.length === 0) return applyGroups;
   const latest = new Map<string, string>();
-  const groups = [...groupBy(handlers, (one) => `final ${one.resource} ${getBatch(one)}`)].map(
+  const groups = [...Map.groupBy(handlers, (one) => `final ${one.resource} ${getBatch(one)}`)].map(
     ([name, instances]): ApplyTaskGroup => {
       const [{ circuit }, batch] = [instances[0]!.subject, getBatch(instances[0]!)];
       const members = [...work.loaded.resources].flatMap(([address, { resource }]) =>

@@ -8,7 +8,6 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import type { ActionChange } from "../../revision/handlers/maintenance-change.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -50,7 +49,7 @@ export class FreezeGate<Change> {
     { resources }: LoadedConfiguration,
   ) {
     this.#describe = describe;
-    this.#byHost = groupBy(changes, (change) => getName(describe(change)));
+    this.#byHost = Map.groupBy(changes, (change) => getName(describe(change)));
     this.#shared = changes
       .filter((change) => describe(change).isShared)
       .map(describe)

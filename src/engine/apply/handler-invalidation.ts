@@ -10,7 +10,6 @@ import { isIdle } from "../../revision/forecast.ts";
 import { markAsPending, pendingTrigger } from "../../revision/handlers/markers.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isUnknown } from "../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
@@ -116,7 +115,7 @@ function findNotifiedHandlers({
   // A step that is no longer in the configuration appears only in the stored triggers of its handlers.
   const byOldRevision = new Map(steps.map((step) => [getStoredRevision(step), step]));
   // A step that delivers a file also makes the edits of later steps, which may be the ones that notify.
-  const delivering = groupBy(
+  const delivering = Map.groupBy(
     steps.filter(({ planned, existing }) => hasLaterEdits(planned, existing?.object ?? planned)),
     ({ subject }) => subject.host,
   );

@@ -2,7 +2,6 @@
 import { createConflictCheck, type DeclaredInstance, mergeRealNames } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -20,7 +19,7 @@ const isTrue = ({ config }: { readonly config: Value }) => getPath(config, at("w
 /** @param instances the instances that stay, in dependency order, including the unchanged ones */
 export function createLateConflictCheck(instances: readonly PlannedInstance[]): LateConflictCheck {
   const check = createConflictCheck();
-  const getUnrecorded = once(() => new Map(groupBy(instances, getHost)));
+  const getUnrecorded = once(() => new Map(Map.groupBy(instances, getHost)));
   return (instance, plan) => {
     if (isTrue(instance) || !isTrue(plan)) return [];
     const host = getHost(plan);

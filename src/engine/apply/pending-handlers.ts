@@ -11,7 +11,6 @@ import { maintenanceRecordType } from "../../revision/handlers/maintenance-actio
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { hasUnknownCondition, isSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -33,7 +32,7 @@ export function withPendingHandlers(
   if (outcome.failed.length === 0) return outcome;
   const failed = new Set(outcome.failed.map(({ address }) => address));
   const notDone = new Set(outcome.notDone);
-  const onHosts = groupBy(changes, ({ host }) => host);
+  const onHosts = Map.groupBy(changes, ({ host }) => host);
   // No later step repairs a lost connection.
   const lost = new Set(outcome.diagnostics.filter(isHostLevelDiagnostic).map(({ host }) => host));
   const pendingHandlers = changes
@@ -55,7 +54,7 @@ export function withPendingHandlers(
 }
 
 const indexHandlers = memoize(({ others }: PlanningResult) =>
-  groupBy(
+  Map.groupBy(
     others.filter(({ subject }) => subject.role === "handler"),
     ({ subject }) => subject.host,
   ),

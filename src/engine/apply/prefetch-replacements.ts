@@ -2,7 +2,6 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { listPathRoles } from "../../values/schema/attribute-flags.ts";
@@ -42,7 +41,7 @@ export async function prefetchReplacements(
   const changing = new Set(
     context.decided.others.filter(({ decision }) => decision.action !== "none").map((one) => one.resource),
   );
-  const byHost = groupBy(instances, ({ subject }) => subject.host);
+  const byHost = Map.groupBy(instances, ({ subject }) => subject.host);
   const limiter = createHostLimiter();
   const start = memoize(async (instance: PlannedInstance): Promise<void> => {
     const earlier = listEarlierResources(context.loaded, instance.loaded!);

@@ -1,7 +1,6 @@
 /** @module Has the provider restore the files of a handler that a failure or an interrupt has stopped (rule C24). */
 
 import { getRestoreName, listRestoringHandlers, makesLastingChanges } from "../../core/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
@@ -13,8 +12,8 @@ import { mayChangeHost } from "./handler-invalidation.ts";
 import { hasChangedHost } from "./has-changed-host.ts";
 
 const indexChanges = memoize(({ deletes, others }: PlanningResult) => ({
-  byHost: groupBy([...deletes, ...others].filter(mayChangeHost), ({ subject }) => subject.host),
-  byResource: groupBy(others.filter(mayChangeHost), ({ resource }) => resource),
+  byHost: Map.groupBy([...deletes, ...others].filter(mayChangeHost), ({ subject }) => subject.host),
+  byResource: Map.groupBy(others.filter(mayChangeHost), ({ resource }) => resource),
 }));
 
 /** Restores the files after the task of an instance, if it is such a handler. All steps that notify it have ended by then. */

@@ -1,5 +1,4 @@
 import { resourceAddress, splitResourceAddress } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
@@ -74,7 +73,7 @@ function storeRefreshedInstances({ decided, loaded, store, counter }: ApplyConte
   );
   // A deleted object stays in the state until its creation begins, which a freeze or a failure can prevent. A hold that
   // is added afterwards would otherwise take the step for a new one.
-  const recreated = once(() => groupBy(decided.others.filter(isRecreated), ({ resource }) => resource));
+  const recreated = once(() => Map.groupBy(decided.others.filter(isRecreated), ({ resource }) => resource));
   // An invalid object of an unselected host is left as it is. A run that includes the host reports it.
   const outdated = decided.bypassed.loadOutdated(new DiagnosticCollector());
   for (const instances of [...[...decided.refreshed.values()].map((byKey) => byKey.values()), outdated]) {

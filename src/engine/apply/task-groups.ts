@@ -5,7 +5,6 @@
 
 import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { drainsRemovedHost, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isFinalRun, toActionChange } from "../plan/planned-instance.ts";
@@ -104,7 +103,9 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
     const waitsFor = before.filter(
       (other) => isSameCircuit(other) || draining.has(other) || !deletesPerBatch(circuitOf(other)),
     );
-    const batches = groupBy(instances, (instance) => (inBatches ? getPartition(instance, fleet).batch : 0));
+    const batches = Map.groupBy(instances, (instance) =>
+      inBatches ? getPartition(instance, fleet).batch : 0,
+    );
     for (let batch = 0; batch < (fleet?.batches ?? 1); batch++) {
       const name = deleteGroupName(resource, batch);
       const tasks = (batches.get(batch) ?? []).map(
@@ -187,7 +188,7 @@ const getTaskPartition = (
 
 /** Lists the first instance of every host before any second one, so that a waiting instance does not hold up other hosts. */
 const interleaveHosts = (instances: readonly PlannedInstance[]): readonly PlannedInstance[] =>
-  [...groupBy(instances, ({ subject }) => subject.host).values()]
+  [...Map.groupBy(instances, ({ subject }) => subject.host).values()]
     .flatMap((onHost) => onHost.map((instance, position) => ({ instance, position })))
     .sort((a, b) => a.position - b.position)
     .map(({ instance }) => instance);
@@ -198,7 +199,7 @@ const listSharedRuns = (
   fleet: HostRolloutSchedule | undefined,
 ): readonly InstanceTask[] =>
   [
-    ...groupBy(
+    ...Map.groupBy(
       all.filter(isInSharedRun),
       (one) => `${getPartition(one, fleet).batch} ${one.subject.ownKey}`,
     ).values(),
@@ -231,7 +232,7 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
       : (takesTurns ? interleaveHosts(instances) : instances).flatMap((instance): readonly InstanceTask[] =>
           isShared ? listSharedHandlerTasks(instance, work, fleet) : [{ taskType, instance }],
         );
-    const tasks = groupBy<InstanceTask, string>(
+    const tasks = Map.groupBy<string, InstanceTask>(
       [...own, ...listSharedRuns(byResource.get(address) ?? [], fleet)],
       (task) => applyGroupName(address, getTaskPartition(task, fleet)),
     );

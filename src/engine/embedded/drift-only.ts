@@ -10,7 +10,6 @@ import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { type ChangeReasonKind, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import { withoutReads } from "../event.ts";
@@ -51,7 +50,7 @@ export async function startDriftOnlyRun(
       found.every(({ change }) => exclude.includes(change.address) && obstacles.has(change.address))
     )
       throw new Error(`${found[0]!.change.address} is still planned after it was excluded.`);
-    for (const [host, here] of groupBy(found, ({ change }) => change.host)) {
+    for (const [host, here] of Map.groupBy(found, ({ change }) => change.host)) {
       // A handler that other hosts share stays selected without its own host.
       const isExcluded = host === undefined || obstacles.has(host);
       if (isExcluded) exclude.push(...here.map(({ change }) => change.address));
@@ -148,7 +147,7 @@ function withObstacles(run: RunAwaitingApply, obstacles: readonly Obstacle[]): R
 function reviewWarning(obstacles: readonly Obstacle[]): Diagnostic {
   const describe = ({ change, reason }: Obstacle) =>
     `${displayName({ ...change, host: undefined })} ${reason}`;
-  const lines = [...groupBy(obstacles, describe)].map(([text, group]) => {
+  const lines = [...Map.groupBy(obstacles, describe)].map(([text, group]) => {
     const hosts = group.flatMap(({ change }) => change.host ?? []);
     return `  - ${hosts.length === 0 ? "" : `${formatNameList(hosts)}: `}${text}`;
   });

@@ -8,7 +8,6 @@ import {
   runsBeforeAction,
 } from "../../revision/handlers/maintenance-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
@@ -95,7 +94,7 @@ export function checkMaintenance(
 /** Returns the actions that drain removed hosts, for each circuit that gains hosts and keeps none in service. */
 const selectCompleteReplacements = (changes: readonly PlannedChange[]): readonly PlannedChange[] =>
   [
-    ...groupBy(
+    ...Map.groupBy(
       changes.filter((change) => getActionPhase(change) === "before"),
       ({ circuit }) => circuit,
     ).values(),
@@ -130,7 +129,7 @@ function selectOverlapping(
   { changes }: Plan,
 ): readonly HostInMaintenance[] {
   if (pending.length === 0) return [];
-  const drains = groupBy(changes.filter(runsBeforeAction), ({ host }) => host);
+  const drains = Map.groupBy(changes.filter(runsBeforeAction), ({ host }) => host);
   return pending.filter(({ circuit, host }) => drains.get(host)?.some((other) => other.circuit !== circuit));
 }
 

@@ -9,7 +9,6 @@ import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isEntries } from "../../values/compact-entries.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 
@@ -62,7 +61,7 @@ export function addFailingHosts(
     mistakes: errorKeysForHosts(objectValue(new Map([host]))),
   }));
   const named = new Map<string, Diagnostic>();
-  for (const [key, [first]] of groupBy(diagnostics, expressionErrorKey)) {
+  for (const [key, [first]] of Map.groupBy(diagnostics, expressionErrorKey)) {
     const failing = hostResults.filter(({ mistakes }) => mistakes.includes(key)).map(({ name }) => name);
     if (failing.length > 0 && failing.length < hostResults.length)
       named.set(key, appendFailingHosts(first!, failing));

@@ -3,7 +3,6 @@
 import type { Circuit, Resource } from "../../compiler/index.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { inModule } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 import { rankNodes } from "../graph/rank-nodes.ts";
 import { type Predecessors, sortTopologically } from "../graph/topological-sort.ts";
@@ -82,7 +81,7 @@ function sortByRank<R extends ResourceWithDependencies>(
     const rank = loaded.resource.origin?.sharesFacts ? undefined : getRank(loaded);
     graph.set(address, rank === undefined ? loaded.after : [`rank ${rank - 1}`, ...loaded.after]);
   }
-  const byRank = groupBy([...resources.keys()], (address) => getRank(resources.get(address)!));
+  const byRank = Map.groupBy([...resources.keys()], (address) => getRank(resources.get(address)!));
   for (const rank of ranks.values())
     graph.set(`rank ${rank}`, [`rank ${rank - 1}`, ...(byRank.get(rank) ?? [])]);
   const addresses = sortTopologically(graph).names.filter((name) => resources.has(name));

@@ -1,6 +1,5 @@
 /** @module Ranks the nodes of a dependency graph that may have cycles. */
 
-import { groupBy } from "../../values/group-by.ts";
 import { type DependenciesByNode, sortTopologically } from "./topological-sort.ts";
 
 /**
@@ -45,5 +44,5 @@ function findComponents(
       for (const dependent of dependents.get(name)!) pending.push(dependent);
     }
   }
-  return [...groupBy([...dependencies.keys()], (name) => rootOf.get(name)).values()];
+  return [...Map.groupBy([...dependencies.keys()], (name) => rootOf.get(name)).values()];
 }

@@ -17,7 +17,6 @@ import {
 import { getLocalUser } from "../../platform/process/local-user.ts";
 import { mayStartPrograms } from "../../platform/process/start.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { displayName } from "../../values/step-name.ts";
 import { classifyEffect } from "../json/change-effect.ts";
 import { isStateUpkeep, type Plan, type PlannedChange } from "../plan.ts";
@@ -148,7 +147,7 @@ const formatNotice = (run: RunSummary, relation: Relation): string =>
 
 function lackingChangesWarning(runs: readonly LatestRun[]): Diagnostic {
   const paragraphs = runs.map(({ run, changes }) => {
-    const steps = groupBy(changes, (change) => displayName({ ...change, host: undefined }));
+    const steps = Map.groupBy(changes, (change) => displayName({ ...change, host: undefined }));
     const lines = [...steps].slice(0, maxListedSteps).map(([name, [first, ...others]]) => {
       const hosts = others.length === 0 ? first?.host : `${others.length + 1} hosts`;
       return hosts === undefined ? name : `${name} on ${hosts}`;

@@ -4,7 +4,6 @@ import { findDisabledInspection, isHostLevelDiagnostic, providerSchema } from ".
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getDriftType, getPendingWork } from "../../revision/plan-decision.ts";
 import { type HostFindings, listUnaccepted } from "../../survey/report/host-findings.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { stepPath } from "../../values/step-name.ts";
@@ -61,7 +60,7 @@ export function summarizeDrift(
 ): CheckSummary {
   const skipped = new Set(coverage?.skipped);
   const absent = leftOut.filter(({ host }) => skipped.has(host!));
-  const warnings = groupBy(diagnostics, ({ host }) => host);
+  const warnings = Map.groupBy(diagnostics, ({ host }) => host);
   const findings = [
     ...changes.flatMap((change) =>
       change.unreached ? describeUnread(change, warnings.get(change.host) ?? []) : describeDrift(change),
@@ -193,7 +192,7 @@ export function mergeSummaries(summaries: readonly CheckSummary[]): CheckSummary
     summaries.flatMap((summary) => summary.findings),
     ({ state, circuit, step, reason }) => JSON.stringify([circuit, step, state, reason]),
   );
-  const errors = groupBy(
+  const errors = Map.groupBy(
     summaries.flatMap((summary) => summary.errors),
     ({ summary, detail }) => summary + detail,
   );
@@ -210,7 +209,7 @@ const mergeHosts = <Entry extends CircuitHosts>(
   entries: readonly Entry[],
   getKey: (entry: Entry) => string,
 ): readonly Entry[] =>
-  [...groupBy(entries, getKey)]
+  [...Map.groupBy(entries, getKey)]
     .sort(([a], [b]) => compareText(a, b))
     .map(([, group]) => ({ ...group[0]!, hosts: listHosts(group) }));
 

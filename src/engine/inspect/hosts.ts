@@ -17,7 +17,6 @@ import { hasUnknownSecret } from "../../host/login/index.ts";
 import type { SessionPool } from "../../host/ssh/index.ts";
 import { inModule } from "../../values/address.ts";
 import { isEntries } from "../../values/compact-entries.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { openLoginSecrets } from "../evaluate/ephemeral/open-login-secrets.ts";
@@ -373,7 +372,7 @@ export async function findSkippedHosts(
     ? unread
     : { ...unread, loaded: await readHostData(unread.loaded, options.provider, new DiagnosticCollector()) };
   await openLoginSecrets(source);
-  const byName = groupBy(listCircuitHosts(source, names).hosts, ({ host }) => host);
+  const byName = Map.groupBy(listCircuitHosts(source, names).hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {
     if (!entries.every(({ isOptional }) => isOptional)) return [];
     const unreachable = await window.run(host, () =>

@@ -3,7 +3,6 @@ import { decodePrivate, isDelegated, lastApplied, type Provider, providerSchema 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { StoredInstance as StoredStep } from "../../survey/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stepPath } from "../../values/step-name.ts";
@@ -40,9 +39,9 @@ export function createStoredStepLookup(
       machine: getHostIdentity(getPath(value, at("ssh"))),
     };
   };
-  const byHost = groupBy(all, ({ subject }) => subject.host);
+  const byHost = Map.groupBy(all, ({ subject }) => subject.host);
   const mayBeDelegated = all.filter(({ stored }) => /"delegated": *true/.test(stored.attributes));
-  const delegated = groupBy(
+  const delegated = Map.groupBy(
     mayBeDelegated.flatMap(decode).filter(({ object }) => isDelegated(object)),
     ({ machine }) => machine,
   );

@@ -8,7 +8,6 @@ import { getDriftType } from "../../revision/plan-decision.ts";
 import { listFindings, surveyHost } from "../../survey/index.ts";
 import { createBaselineComparison, getBaselinePath, readBaseline } from "../../survey/report/baseline.ts";
 import type { HostFindings, UnmanagedCheckRequest } from "../../survey/report/host-findings.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -48,12 +47,12 @@ export async function surveyHosts(
   if (baseline === undefined) return { plan, diagnostics: [problem] };
   const compare = createBaselineComparison(baseline);
   const scope = { include: baseline.include, exclude: baseline.exclude };
-  const claimants = groupBy(listInstances(stored), getMachine);
+  const claimants = Map.groupBy(listInstances(stored), getMachine);
   const surveys: HostFindings[] = [];
   const diagnostics: Diagnostic[] = [];
   const failed = new Set<string | undefined>();
   const surveyMachine = async (machine: string, own: readonly RefreshedInstance[]): Promise<void> => {
-    const hosts = groupBy(own, ({ subject }) => subject.host!);
+    const hosts = Map.groupBy(own, ({ subject }) => subject.host!);
     const fail = (diagnostic: Diagnostic) => {
       for (const host of hosts.keys()) diagnostics.push({ ...diagnostic, host });
       for (const host of hosts.keys()) failed.add(host);
@@ -81,7 +80,7 @@ export async function surveyHosts(
   diagnostics.push(...warnOfUnappliedHosts(plan, reachable));
   const limiter = createHostLimiter(maxConcurrentSurveys);
   await Promise.all(
-    [...groupBy(reachable, getMachine)]
+    [...Map.groupBy(reachable, getMachine)]
       .filter(([, own]) => wasReached(own))
       .map(([machine, own]) => limiter.run(machine, () => surveyMachine(machine, own))),
   );

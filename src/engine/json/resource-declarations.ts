@@ -12,7 +12,6 @@ import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { formatCallPath, inModule, parseAddress } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { settingRange } from "../evaluate/resources/setting-source-range.ts";
 import type { WrittenSetting } from "./snapshot.ts";
@@ -152,7 +151,7 @@ function indexTriggers({ resources, modules }: Configuration) {
       first !== undefined && "attribute" in first ? [{ watched: `${root}.${first.attribute}`, watcher }] : [],
     );
   });
-  return groupBy(pairs, ({ watched }) => watched);
+  return Map.groupBy(pairs, ({ watched }) => watched);
 }
 
 function createDeclaration(

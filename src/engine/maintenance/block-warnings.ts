@@ -2,7 +2,6 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 
 /**
@@ -32,6 +31,6 @@ export const warnPerBlock = (
   summary: string,
   describe: (block: string, hosts: string) => string,
 ): readonly Diagnostic[] =>
-  [...groupBy(hosts, formatBlock)].map(([block, own]) =>
+  [...Map.groupBy(hosts, formatBlock)].map(([block, own]) =>
     warningDiagnostic(code, summary, describe(block, formatNameList(own.map(({ host }) => host)))),
   );

@@ -1,6 +1,5 @@
 /** @module Determines the instances of a resource in a run that may exclude some hosts or steps. */
 
-import { groupBy } from "../../values/group-by.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import { expandByHost } from "../evaluate/resources/expand-by-host.ts";
 import type { InstanceExpansionResult } from "../evaluate/resources/instance-expansion.ts";
@@ -30,7 +29,7 @@ export function expandForSelection(
     ].map(({ subject }) => subject);
   let stored: ReadonlyMap<string | undefined, readonly InstanceIdentity[]> | undefined;
   return expandByHost(resource, planning.scopes.scope({}, undefined, module), (host) => {
-    stored ??= groupBy(listStored(), (subject) => subject.host);
+    stored ??= Map.groupBy(listStored(), (subject) => subject.host);
     const assumed = [
       ...(stored.get(host) ?? []),
       getInstanceSubject(resource, address, `${host}/${placeholderKey}`),

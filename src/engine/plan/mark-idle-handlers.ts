@@ -1,7 +1,6 @@
 /** @module Finds the handlers that need not run, because the steps that notify them perform no operation (rule C15). */
 
 import { isIdle, markIdle } from "../../revision/forecast.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { isUnknown } from "../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "./change-reasons.ts";
 import {
@@ -45,7 +44,7 @@ function findPendingHandlers(
   if (idleSteps.length === 0) return [];
   const idle = indexByResource(idleSteps);
   const steps = changing.filter(({ subject }) => subject.role === "step");
-  const predecessors = groupBy(steps, getSuccessor);
+  const predecessors = Map.groupBy(steps, getSuccessor);
   const withPredecessors = (step: PlannedInstance) => [
     step,
     ...(predecessors.get(step.subject.address) ?? []),

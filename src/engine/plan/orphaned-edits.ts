@@ -4,7 +4,6 @@
  */
 import { getPathTraits, getStepPath, isKeptOnRemoval, listEditedDeliveries } from "../../core/index.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getNameBelow } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -39,7 +38,7 @@ export function createOrphanedEditFinder({
         path,
       })),
     );
-  const byFile = groupBy(deliveries, ({ stored, path }) => getFileKey(stored, path));
+  const byFile = Map.groupBy(deliveries, ({ stored, path }) => getFileKey(stored, path));
   const findDeliveries = (edit: RefreshedInstance) => {
     if (byFile.size === 0) return [];
     const path = getPathTraits(edit.type.schema).amends === "content" ? getStepPath(edit.object) : undefined;
@@ -49,7 +48,7 @@ export function createOrphanedEditFinder({
     allPredecessors.filter((one) => getPathTraits(loaded.resources.get(one)!.type.schema).delivers),
   );
   const groupByHost = memoize((instances: readonly PlannedInstance[]) =>
-    groupBy(instances, ({ subject }) => subject.host),
+    Map.groupBy(instances, ({ subject }) => subject.host),
   );
   const forgetting = collectRemovedBlocks(loaded.configuration).filter(({ destroy }) => !destroy);
   const keepsFiles = (stored: RefreshedInstance) =>

@@ -1,7 +1,6 @@
 /** @module Finds the objects that an apply removes before it reaches a read or a step (rules L2 and L5). */
 
 import { isKeptOnRemoval, isLiveReadType, mayCover, type PlanRequest } from "../../core/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull } from "../../values/value.ts";
 import { listEarlierResources } from "../evaluate/hosts/circuit-sequences.ts";
@@ -36,7 +35,7 @@ export function indexPendingRemovals(
     if (!cache.has(address)) cache.set(address, listRemovedInstances(planning, address));
     return cache.get(address)!;
   });
-  const byHost = groupBy(instances, ({ subject }) => subject.host);
+  const byHost = Map.groupBy(instances, ({ subject }) => subject.host);
   const uncovers = (one: RefreshedInstance, subject: InstanceIdentity) =>
     mayCover(one.type.name) &&
     !isKeptOnRemoval(one.type.name, one.object, one.private) &&

@@ -1,7 +1,6 @@
 /** @module Combines the planned actions of all instances into the displayed plan and the data needed to apply it. */
 
 import type { Verdict } from "../../core/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Value } from "../../values/value.ts";
@@ -142,7 +141,7 @@ export async function assemblePlan(
     reads,
     unappliedNotifiers,
     skippedRunOnceSteps: unapplied.skipped,
-    excludedHandlers: groupBy(
+    excludedHandlers: Map.groupBy(
       others.filter(
         ({ resource, subject }) => subject.role === "handler" && !selection.includes(resource, subject),
       ),

@@ -12,7 +12,6 @@ import {
 } from "../../core/index.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import { isEntries } from "../../values/compact-entries.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { getFields, isElements, rebuild } from "../../values/nested-values.ts";
@@ -46,7 +45,7 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
   const withSecrets = [...changes, ...foreign].filter((change) => listSecrets(change).length > 0);
   const filesWithSecrets = new Set(withSecrets.flatMap(listPaths).flatMap(listNames));
   const linesByHost = new Map(
-    [...groupBy(withSecrets, ({ host }) => host ?? "")].map(([host, here]) => [
+    [...Map.groupBy(withSecrets, ({ host }) => host ?? "")].map(([host, here]) => [
       host,
       here.flatMap(listSecrets).flatMap(listLines),
     ]),

@@ -1,7 +1,6 @@
 /** @module Groups the actions of a procedure's `maintenance` blocks by host, and finds the steps that each block watches. */
 
 import { isWithinAddress } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
@@ -36,7 +35,7 @@ export function findMaintenanceWindows(
     if (role === undefined || !("maintenance" in role)) return [];
     return [{ instance, role, host: instance.subject.host! }];
   });
-  const blocks = groupBy(actions, ({ host, role }) => JSON.stringify([host, role.maintenance]));
+  const blocks = Map.groupBy(actions, ({ host, role }) => JSON.stringify([host, role.maintenance]));
   const windows = [...blocks.values()].map((own): MaintenanceWindow => {
     const { instance: first, host, role } = own[0]!;
     const inPhase = (phase: string) => own.flatMap((one) => (one.role.phase === phase ? one.instance : []));
@@ -49,5 +48,5 @@ export function findMaintenanceWindows(
         (role.watch?.some((outer) => isWithinAddress(instance.resource, outer)) ?? true),
     };
   });
-  return groupBy(windows, ({ id }) => id.host);
+  return Map.groupBy(windows, ({ id }) => id.host);
 }

@@ -11,7 +11,6 @@ import type { Scope } from "../../lang/eval/scope.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { BigFloat } from "../../values/big-float.ts";
 import { parseDurationValue } from "../../values/duration.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { containsAnyMark } from "../../values/marks.ts";
 import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -143,7 +142,7 @@ export function toPlanRollouts(hostSchedules: Iterable<HostRolloutSchedule>): Pi
     .filter(({ batches }) => batches > 1)
     .map(({ circuit, batchOf }) => ({
       circuit,
-      batches: [...groupBy([...batchOf.keys()], (host) => batchOf.get(host)).values()],
+      batches: [...Map.groupBy([...batchOf.keys()], (host) => batchOf.get(host)).values()],
     }));
   return rollouts.length === 0 ? {} : { rollouts };
 }

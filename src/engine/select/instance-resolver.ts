@@ -4,7 +4,6 @@
  */
 import { parseCircuitImportId } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -87,7 +86,7 @@ export function resolveStoredAddresses(
     stored.filter(({ address }) => !selected.has(address)).map(({ resource }) => resource),
   );
   return {
-    value: [...groupBy(found, ({ resource }) => resource)].flatMap(([resource, instances]) =>
+    value: [...Map.groupBy(found, ({ resource }) => resource)].flatMap(([resource, instances]) =>
       partial.has(resource) ? instances.map(({ address }) => address) : [resource],
     ),
   };

@@ -11,7 +11,6 @@ import {
   parseAddress,
   splitResourceAddress,
 } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { prepareMoves, type StateMove } from "../state/instance-edits.ts";
 import type { StoredInstance } from "../state/stored-instances.ts";
@@ -187,8 +186,8 @@ function toAddressPairs(
   moves: readonly InstanceMove[],
   stored: readonly StoredInstance[],
 ): readonly StateMove[] {
-  const byResource = groupBy(stored, ({ resource }) => resource);
-  return [...groupBy(moves, ({ from }) => from.resource)].flatMap(([source, own]) => {
+  const byResource = Map.groupBy(stored, ({ resource }) => resource);
+  return [...Map.groupBy(moves, ({ from }) => from.resource)].flatMap(([source, own]) => {
     const destination = own[0]!.resource;
     const isWhole =
       own.length === byResource.get(source)!.length &&

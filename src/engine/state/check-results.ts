@@ -5,7 +5,6 @@
  */
 
 import { formatResourceAddress, parseAddress, withoutModuleKeys } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { parseJson } from "../../values/json/json.ts";
 import { asArray, isJsonObject } from "../../values/json/json-tree.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -50,7 +49,7 @@ export function groupCheckResults(
   others: readonly CheckableObject[] = [],
   status: CheckResult["status"] = "unknown",
 ): readonly AggregateCheckResult[] {
-  const grouped = groupBy(results, configurationAddress);
+  const grouped = Map.groupBy(results, configurationAddress);
   const rest = new Map(others.map((one) => [configurationAddress(one), one.kind]));
   return [...new Set([...grouped.keys(), ...rest.keys()])].sort(compareText).map((address) => {
     const instances = grouped.get(address);

@@ -14,7 +14,6 @@ import {
   parseAddress,
   parseModule,
 } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { stepAddressExample } from "../step-address.ts";
 import { selectInstances } from "./select-instances.ts";
 import type { StateStore } from "./store.ts";
@@ -57,7 +56,7 @@ export function prepareMoves(
   instances: readonly StoredInstance[],
   requested: readonly StateMove[],
 ): PendingStateEdit {
-  const byResource = groupBy(instances, ({ resource }) => resource);
+  const byResource = Map.groupBy(instances, ({ resource }) => resource);
   // Each move is compared only with the two resources that it concerns, because there may be one move for each host.
   const findRelated = ({ source, destination }: StateMove): readonly StoredInstance[] => {
     const resources = [source, destination].map(parseAddress).map((one) => one && formatResourceAddress(one));

@@ -2,7 +2,6 @@
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { getResourceAddress } from "../../engine/step-address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { Value } from "../../values/value.ts";
 import { ObjectTable } from "./object-table.ts";
 
@@ -43,7 +42,7 @@ export function compactPlan(text: string, decode: (text: string) => Plan): Plan 
   if (unchanged.length > plan.changes.length / 2)
     compact(unchanged, createInflatingReader(deflateRawSync(text, { level: 1 }), decode));
   const others = plan.changes.filter((change) => !compacted.has(change));
-  for (const changes of groupBy(others, getResourceAddress).values()) {
+  for (const changes of Map.groupBy(others, getResourceAddress).values()) {
     const createTable = (side: Side) => new ObjectTable(changes.map((change) => change[side]));
     compact(changes, createTableReader({ before: createTable("before"), after: createTable("after") }));
   }

@@ -8,7 +8,6 @@ import type { LoadedConfiguration } from "../../engine/evaluate/load-configurati
 import type { PlannedChange } from "../../engine/plan.ts";
 import type { HostRolloutSchedule } from "../../engine/rollout/host-schedule.ts";
 import { getResourceAddress } from "../../engine/step-address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { listMachines } from "./foreign-instance.ts";
 
 /** A host of one circuit, of whose foldable changes only the first has been kept. */
@@ -60,7 +59,7 @@ export class HostFolder {
     );
     const models = new Map<string, readonly PlannedChange[]>();
     const omitted = new Set<PlannedChange>();
-    for (const own of groupBy(candidates, ({ circuit, host }) => `${circuit} ${host}`).values()) {
+    for (const own of Map.groupBy(candidates, ({ circuit, host }) => `${circuit} ${host}`).values()) {
       // The first change must be able to stand for the machine of all others.
       const addresses = own.map((change) => [...new Set(machines.get(change))].join());
       if (addresses.some((address) => address !== addresses[0])) continue;

@@ -6,7 +6,6 @@ import type { Plan, PlannedChange } from "../../engine/plan.ts";
 import { type AggregateCheckResult, combineStatuses } from "../../engine/state/check-results.ts";
 import { compareKeys } from "../../engine/state/write-state.ts";
 import { getResourceAddress } from "../../engine/step-address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 
 /** The resource addresses in the order in which a plan lists their deletions, and their other changes. */
@@ -20,7 +19,7 @@ const compareInstances = (a: PlannedChange, b: PlannedChange): number =>
 export function sortChanges(changes: readonly PlannedChange[], order: ChangeOrder): readonly PlannedChange[] {
   const sort = (isDelete: boolean, resources: readonly string[]) => {
     const selected = changes.filter(({ decision }) => (decision.action === "delete") === isDelete);
-    const groups = groupBy(selected, getResourceAddress);
+    const groups = Map.groupBy(selected, getResourceAddress);
     return [...new Set([...resources, ...[...groups.keys()].sort(compareText)])].flatMap(
       (resource) => groups.get(resource)?.toSorted(compareInstances) ?? [],
     );
@@ -67,7 +66,7 @@ function withForeignDependants(changes: readonly PlannedChange[]): readonly Plan
   const references = changes.flatMap(({ address: dependant, decision: { dependencies = [] } }) =>
     dependencies.flatMap(({ address, action }) => (action === "replace" ? { address, dependant } : [])),
   );
-  const byReplaced = groupBy(references, ({ address }) => address);
+  const byReplaced = Map.groupBy(references, ({ address }) => address);
   return changes.map((change) => {
     const found = change.deposed === undefined ? byReplaced.get(change.address) : undefined;
     if (found === undefined) return change;
@@ -78,7 +77,7 @@ function withForeignDependants(changes: readonly PlannedChange[]): readonly Plan
 
 /** Every shard lists every checkable object, but has results only for its own instances and for the variables. */
 function mergeChecks(checks: readonly AggregateCheckResult[]): readonly AggregateCheckResult[] {
-  return [...groupBy(checks, ({ address }) => address).values()].map((parts) => {
+  return [...Map.groupBy(checks, ({ address }) => address).values()].map((parts) => {
     const results = new Map(parts.flatMap(({ instances }) => instances).map((one) => [one.address, one]));
     const instances = [...results.values()].sort((a, b) => compareKeys(a.address, b.address));
     return instances.length === 0

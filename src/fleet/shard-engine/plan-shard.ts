@@ -26,7 +26,6 @@ import { createMemoryStore } from "../../engine/state/memory-store.ts";
 import { openStore } from "../../engine/state/open-store.ts";
 import { requestFailures, type StateBackend, throwBackendError } from "../../engine/state/state-backend.ts";
 import type { StateStore } from "../../engine/state/store.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { unknownValue } from "../../values/value.ts";
 import { checkStoredHosts, type ShardAssignment } from "./check-stored-hosts.ts";
 import { checkZones } from "./check-zones.ts";
@@ -283,7 +282,7 @@ function listFamilies(
       of === "all" ? host !== undefined : expansions.get(resource)?.owned?.keys.has(key),
     );
   return new Map(
-    [...groupBy(changing, ({ resource }) => resource)].flatMap(([address, instances]) => {
+    [...Map.groupBy(changing, ({ resource }) => resource)].flatMap(([address, instances]) => {
       const family =
         stepBatches && getStepFamily(stepBatches.familyOf, loaded.resources.get(address)!, instances);
       return family !== undefined && instances.every(staysInShard) ? [[address, family] as const] : [];

@@ -1,6 +1,5 @@
 /** @module Decides which shard stores each host. It performs no I/O. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { Shard } from "../shard.ts";
 import type { FleetHosts } from "./fleet-hosts.ts";
 import { createRootShard, indexByHost } from "./shard-map.ts";
@@ -108,7 +107,7 @@ export function checkAssignment(shards: readonly Shard[], rules: AssignmentRules
     ([host, { zone }]) => (assigned.get(host)?.zone ?? zone) !== zone,
   );
   if (changed.length > 0)
-    return [...groupBy(changed, ([, { zone }]) => zone)].map(([zone, entries]) => {
+    return [...Map.groupBy(changed, ([, { zone }]) => zone)].map(([zone, entries]) => {
       const hosts = entries.map(([host]) => host);
       const room = shards.find(
         (one) => one.zone === zone && one.hosts.length + hosts.length <= rules.shardSize,

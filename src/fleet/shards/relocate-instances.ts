@@ -7,7 +7,6 @@ import {
   type StateEntry,
 } from "../../engine/state/state-entries.ts";
 import type { StateStore } from "../../engine/state/store.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { getShardWorkspace, rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import type { FleetHosts } from "./fleet-hosts.ts";
@@ -48,7 +47,7 @@ export async function relocateInstances(
       const leaving = listStateEntries(store.state, store.begun).filter(
         (entry) => (findShard(entry) ?? source) !== source,
       );
-      for (const [shard, entries] of groupBy(leaving, (entry) => findShard(entry)!))
+      for (const [shard, entries] of Map.groupBy(leaving, (entry) => findShard(entry)!))
         await session.edit(
           shard,
           (destination) => addMissing(destination, entries),

@@ -7,7 +7,6 @@ import { hasShardedMarker } from "../../engine/state/sharded-marker.ts";
 import { listStateEntries, putStateEntry, type StateEntry } from "../../engine/state/state-entries.ts";
 import type { StateStore } from "../../engine/state/store.ts";
 import { instanceAddress } from "../../values/address.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { rootShardId } from "../shard.ts";
 import { assignHosts } from "../shards/host-assignment.ts";
 import { createShardLookup } from "../shards/relocate-instances.ts";
@@ -75,7 +74,7 @@ async function divideState(session: ShardSession, pushed: StateFile, layout: Fle
     shards: assignHosts(current?.shards ?? [], hosts, layout),
     pending: { work: "push", command: "conn3x state push FILE" },
   }));
-  const byShard = groupBy(entries, createShardLookup(shards, layout.hosts));
+  const byShard = Map.groupBy(entries, createShardLookup(shards, layout.hosts));
   for (const shard of [rootShardId, ...shards.map(({ id }) => id)]) {
     const replace = (store: StateStore): void => {
       replaceEntries(store, byShard.get(shard) ?? []);

@@ -1,7 +1,6 @@
 /** @module Derives the result of each host from the events of `plugin.py`. */
 
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { AnsibleResult } from "../shell/ansible-request.ts";
 
 /** The paths and hosts that Ansible has found for a playbook or role. */
@@ -59,7 +58,7 @@ export function toHostResults(
   const project = events.findLast((one) => one.event === "project")?.project;
   const [outcomes, members] = [new Map(end?.outcomes), new Set(hosts)];
   const tasks = events.filter((one) => "host" in one);
-  const byHost = groupBy(tasks, ({ host }) => (members.has(host) ? host : hosts[0]));
+  const byHost = Map.groupBy(tasks, ({ host }) => (members.has(host) ? host : hosts[0]));
   const lastFailures = new Map(tasks.filter(({ event }) => event === "failed").map((one) => [one.host, one]));
   const failed = [...outcomes.keys()].filter((host) => outcomes.get(host) === "failed");
   // No other result would show the failure of localhost or of a host from `add_host`.

@@ -9,7 +9,6 @@
  */
 import { posix } from "node:path";
 import { formatMode } from "../../values/file-mode.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PutFileRequest } from "./put-file-request.ts";
 import { hashContent, newFileMode, putCommands, putFunctions } from "./put-file-script.ts";
@@ -71,7 +70,7 @@ ${lines(named.map(putSingleFile))}`;
 function putAllAtOnce(files: readonly FileWithShellVariables[], run: string): Script {
   // Without a colon, GNU chown may interpret `john.doe` as a user and a group.
   if (files.some(({ owner, group }) => owner?.includes(".") && group === undefined)) return raw(":");
-  const directories = groupBy(files, ({ path }) => posix.dirname(removeExtraSlashes(path)));
+  const directories = Map.groupBy(files, ({ path }) => posix.dirname(removeExtraSlashes(path)));
   const sums = files.map(({ content, temporary }) => `${hashContent(content)}  $${temporary.text}`);
   const all = listTemporaryPaths(files);
   return script`if c3x_has_selinux; then exit; fi
@@ -130,7 +129,7 @@ const forEachValue = (
   valueFor: (file: FileWithShellVariables) => string,
 ): Script =>
   lines(
-    [...groupBy(files, valueFor)]
+    [...Map.groupBy(files, valueFor)]
       .filter(([value]) => value !== "")
       .map(([value, matching]) => script`${tool} -- ${value} ${listTemporaryPaths(matching)} || exit`),
   );

@@ -1,5 +1,5 @@
 /** @module Splits a long list of file names into the argument lists of several commands. */
-import { adjacentGroups } from "../../values/group-by.ts";
+import { adjacentGroups } from "../../values/adjacent-groups.ts";
 
 const maxArguments = 1000;
 /** Half of the smallest limit that Linux applies to the arguments and the environment together (execve(2)). */

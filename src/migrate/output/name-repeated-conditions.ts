@@ -1,4 +1,3 @@
-import { groupBy } from "../../values/group-by.ts";
 import { and, conjuncts } from "../expression/logic.ts";
 import type { Member, Unit } from "./unit.ts";
 
@@ -14,7 +13,7 @@ export function nameRepeatedConditions(unit: Unit): void {
   const members = unit.members.filter(({ type, kind }) => /^(step|handler)$/.test(type) && kind !== "manual");
   // A loop without items does not evaluate its condition.
   const starts = members.filter(({ options }) => !options.has("for_each")).flatMap(listStarts);
-  const uses = groupBy(starts, ({ source }) => source);
+  const uses = Map.groupBy(starts, ({ source }) => source);
   for (const member of members) {
     const shared = listStarts(member).findLast(({ source }) => (uses.get(source)?.length ?? 0) > 1);
     if (shared === undefined || shared.source.length < minimumLength) continue;

@@ -2,7 +2,6 @@
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { formatPrinted } from "../../lang/hcl/print/print.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { type Expr, literalValue, printKey } from "../expression/expr.ts";
 import { cannotFail } from "../expression/logic.ts";
 import type { YamlNode } from "../project/yaml-node.ts";
@@ -118,7 +117,7 @@ function findInlinedLocals(unit: Unit): ReadonlySet<string> {
   const definitions = [...listUsed("local", unit, values)].flatMap(
     (name) => unit.locals.get(name)?.value ?? [],
   );
-  const uses = groupBy(
+  const uses = Map.groupBy(
     [...values, ...definitions].flatMap(({ source }) => findReferences("local", source)),
     (name) => `local.${name}`,
   );

@@ -6,7 +6,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Script } from "../../host/shell/script.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { parseJson } from "../../values/json/json.ts";
 import { asObject, type JsonObject } from "../../values/json/json-tree.ts";
@@ -68,7 +67,7 @@ function groupDistinctEdits(list: Plain | undefined): ReadonlyMap<string, readon
   const distinct = parseLaterEdits(list).filter(
     (edit, i, all) => all.findIndex((other) => isSameEdit(edit, other)) === i,
   );
-  return groupBy(distinct, ({ path }) => path);
+  return Map.groupBy(distinct, ({ path }) => path);
 }
 
 /**

@@ -318,7 +318,6 @@ export {
   resolveMode,
   setIdBits,
 } from "../../values/file-mode.ts";
-export { groupBy } from "../../values/group-by.ts";
 export { isWithin, removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 export { canonicalIPv6, parseIpNetwork } from "../../platform/network/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";

@@ -6,7 +6,6 @@ import { getFilePartText } from "../../model/claim.ts";
 import { getProperty, pathKey } from "../../model/key.ts";
 import { listUserGroups } from "../../resources/framework/accounts/account-database.ts";
 import { matchSudoersList, splitSudoersLines } from "../../resources/index.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { NamedModel } from "../compare/claims.ts";
 import type { AccessFacts } from "../read/access-query.ts";
 
@@ -26,7 +25,7 @@ export function createSudoLookup(
   { accounts, sections }: AccessFacts,
   model: NamedModel,
 ): (user: string) => readonly SudoRule[] | undefined {
-  const declared = groupBy(listDeclaredRules(sections, model), ({ signature }) => signature);
+  const declared = Map.groupBy(listDeclaredRules(sections, model), ({ signature }) => signature);
   // sudo-rs 0.2.5 reports an account without rules as if root could not list them.
   const withoutRules = sections.get("sudo root")?.includes(" may run the following ")
     ? / (?:is not allowed to|may not) (?:run sudo|execute 'list')/

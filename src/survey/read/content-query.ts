@@ -4,7 +4,6 @@ import { raw, type Script, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../host/shell/walk/safety-checks.ts";
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { UnreadFile } from "../survey.ts";
 import { digestAlgorithms, type FileListing, type PackagedPath } from "./files-query.ts";
 import packagesLibrary from "./packages.sh";
@@ -156,7 +155,7 @@ function buildOriginalReads(
 ) {
   const byUcf = new Set(sections.lines("/var/lib/ucf/hashfile").map((line) => line.slice(34)));
   const templates = [...packaged.values()].flat().filter(({ isConfiguration }) => !isConfiguration);
-  return [...groupBy(stock, ({ path, package: name }) => (byUcf.has(path) ? undefined : name))].flatMap(
+  return [...Map.groupBy(stock, ({ path, package: name }) => (byUcf.has(path) ? undefined : name))].flatMap(
     ([name, files]) =>
       name === undefined
         ? files.map(({ path, digest }) => {

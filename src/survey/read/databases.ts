@@ -1,7 +1,6 @@
 /** @module Queries the running PostgreSQL and MySQL servers of a host, and lists their superusers. */
 import { type Script, script } from "../../host/shell/script.ts";
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { SurveyedSuperuser } from "../survey.ts";
 
 /**
@@ -37,7 +36,7 @@ for c3x_socket in /run/postgresql/.s.PGSQL.*[0-9]; do [ ! -S "$c3x_socket" ] || 
 /** Returns the superusers, and the members of their roles. A running server that has returned no row yields one entry without a name. */
 export function listSuperusers(sections: Sections): readonly SurveyedSuperuser[] {
   const decode = (hex = "") => Buffer.from(hex, "hex").toString();
-  const rows = groupBy(
+  const rows = Map.groupBy(
     sections.lines("superusers").map((line) => line.split(":")),
     ([server]) => server!,
   );
@@ -48,7 +47,7 @@ export function listSuperusers(sections: Sections): readonly SurveyedSuperuser[]
       product: product === "MySQL" ? product : "PostgreSQL",
       port,
     } as const;
-    const members = groupBy(rows.get(server) ?? [], ([, , role]) => decode(role));
+    const members = Map.groupBy(rows.get(server) ?? [], ([, , role]) => decode(role));
     const roles = new Map((members.get("") ?? []).map(([, name]) => [decode(name), ""]));
     // The iteration also visits the entries that it adds.
     for (const role of roles.keys())

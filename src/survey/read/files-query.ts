@@ -1,7 +1,6 @@
 /** @module Sends the second query of a survey, which lists the files in its scope and their stock versions. */
 import { raw, type Script, script } from "../../host/shell/script.ts";
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { withAncestors } from "../../values/host-path.ts";
 import type { SurveyScope } from "../survey.ts";
 import packagesLibrary from "./packages.sh";
@@ -82,7 +81,7 @@ c3x_section packaged
       ),
       digests: parseDigests(sections.lines("digests")),
       targets: parseTargets(sections),
-      packaged: groupBy(
+      packaged: Map.groupBy(
         withDiversions(
           [...sections.lines("packaged").flatMap(parsePackagedPath), ...listUcfFiles(system.sections)],
           system.sections,

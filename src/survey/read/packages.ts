@@ -1,6 +1,5 @@
 /** @module Parses the list of installed packages, and tells the base system from the packages that were added later. */
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
-import { groupBy } from "../../values/group-by.ts";
 import type { InstalledPackage, Survey } from "../survey.ts";
 
 interface PackageRecord {
@@ -24,7 +23,7 @@ export function parsePackages(sections: Sections, manager: Survey["packageManage
   const offers = records.flatMap(({ name, provides }) =>
     [name, ...provides].map((offered) => ({ name, offered })),
   );
-  const providers = groupBy(offers, ({ offered }) => offered);
+  const providers = Map.groupBy(offers, ({ offered }) => offered);
   const resolve = (self: string, relations: PackageRecord["depends"]) => [
     ...new Set(
       relations.flatMap((alternatives) =>

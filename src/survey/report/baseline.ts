@@ -5,7 +5,6 @@ import { decodeText } from "../../diagnostics/decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { toUnicodeEscape } from "../../values/lexical-rules.ts";
 import { compareText } from "../../values/set-order.ts";
 import { defaultWorkspace } from "../../values/urn.ts";
@@ -95,10 +94,10 @@ export function createBaselineComparison({
   accepted,
 }: Baseline): (host: string, findings: readonly Finding[]) => readonly ComparedFinding[] {
   const memberships = accepted.flatMap(({ hosts, findings }) => hosts.map((host) => ({ host, findings })));
-  const byHost = groupBy(memberships, ({ host }) => host);
+  const byHost = Map.groupBy(memberships, ({ host }) => host);
   const shared = new Map<string, ComparedFinding>();
   return (host, findings) => {
-    const known = groupBy(byHost.get(host)?.flatMap((one) => one.findings) ?? [], getObjectKey);
+    const known = Map.groupBy(byHost.get(host)?.flatMap((one) => one.findings) ?? [], getObjectKey);
     return findings.map((finding) => {
       const versions = known.get(getObjectKey(finding));
       const isAccepted = versions?.some(({ fingerprint }) => fingerprint === finding.fingerprint);
@@ -128,7 +127,7 @@ export function acceptFindings(baseline: Baseline, surveys: readonly HostFinding
   const sorted = [...entries]
     .sort(([a], [b]) => compareText(a, b))
     .map(([, { finding, hosts }]) => ({ finding, hosts: sortDistinct(hosts) }));
-  const accepted = [...groupBy(sorted, ({ hosts }) => JSON.stringify(hosts))]
+  const accepted = [...Map.groupBy(sorted, ({ hosts }) => JSON.stringify(hosts))]
     .sort(([a], [b]) => compareText(a, b))
     .map(([, group]) => ({ hosts: group[0]!.hosts, findings: group.map(({ finding }) => finding) }));
   return { ...baseline, accepted: accepted.sort((a, b) => b.hosts.length - a.hosts.length) };

@@ -1,5 +1,4 @@
 /** @module Groups the findings of all hosts into rows, and finds the hosts that differ from the others in their circuit. */
-import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 import { getObjectKey } from "./baseline.ts";
 import type { ComparedFinding, HostFindings } from "./host-findings.ts";
@@ -30,13 +29,15 @@ export function groupFindings(surveys: readonly HostFindings[]): readonly Findin
   const sorted = surveys.toSorted((a, b) => compareText(a.host, b.host));
   const members = groupByCircuit(sorted.map((survey) => ({ survey })));
   const all = sorted.flatMap((survey) => survey.findings.map((finding) => ({ survey, finding })));
-  const rows = [...groupBy(all, ({ finding }) => getObjectKey(finding)).values()].flatMap((occurrences) => {
-    const differences = [...groupByCircuit(occurrences)].flatMap(([circuit, present]) =>
-      findDifferences(circuit, listHosts(members.get(circuit)!), present),
-    );
-    const groups = groupBy(occurrences, ({ finding }) => `${finding.status} ${finding.detail}`);
-    return [...groups.values()].map((group) => createRow(group, differences));
-  });
+  const rows = [...Map.groupBy(all, ({ finding }) => getObjectKey(finding)).values()].flatMap(
+    (occurrences) => {
+      const differences = [...groupByCircuit(occurrences)].flatMap(([circuit, present]) =>
+        findDifferences(circuit, listHosts(members.get(circuit)!), present),
+      );
+      const groups = Map.groupBy(occurrences, ({ finding }) => `${finding.status} ${finding.detail}`);
+      return [...groups.values()].map((group) => createRow(group, differences));
+    },
+  );
   return rows.sort(
     (a, b) =>
       Number(b.grantsAccess) - Number(a.grantsAccess) ||
@@ -71,7 +72,7 @@ function findDifferences(
   const hosts = new Set(listHosts(present));
   if (2 * hosts.size < members.length) return [{ circuit, type: "extra", hosts: [...hosts] }];
   if (!isMajority(present)) return [];
-  const variants = [...groupBy(present, getVariant).values()];
+  const variants = [...Map.groupBy(present, getVariant).values()];
   const unusual = variants.some(isMajority) ? variants.filter((group) => !isMajority(group)).flat() : [];
   return [
     { circuit, type: "missing", hosts: members.filter((host) => !hosts.has(host)) },

@@ -3,7 +3,6 @@ import { dirname, join } from "node:path";
 import { isOverride } from "../../../compiler/index.ts";
 import { parseTypeConstraint } from "../../../lang/eval/type-constraint.ts";
 import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { dynamicType } from "../../../values/type.ts";
 import type { Document } from "../document.ts";
 import { listBlocks, listModuleDeclarations, readStringArgument } from "../navigation/declarations.ts";
@@ -61,7 +60,7 @@ export function describeVariables(
   const damaged = documents.filter(({ syntaxErrors }) => syntaxErrors.length > 0).map(({ file }) => file);
   const isUncertain = hasUnreadOverride || damaged.some(({ text }) => /\b(sensitive|ephemeral)\b/.test(text));
   const declared = documents.flatMap(({ body }) => listBlocks(body, "variable"));
-  return [...groupBy(declared, getName)].map(([name, blocks]) => {
+  return [...Map.groupBy(declared, getName)].map(([name, blocks]) => {
     const [type, value] = ["type", "default"].map(
       (argument) => blocks.map(({ body }) => findAttribute(body, argument)).find(Boolean)?.expression,
     );

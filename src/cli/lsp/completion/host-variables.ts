@@ -1,7 +1,6 @@
 /** @module Finds the names in `host.vars` without evaluating the configuration. Values are never shown. */
 import { literalKey, visitExpression } from "../../../compiler/index.ts";
 import { type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { readSegments } from "../navigation/occurrence.ts";
 import { getName } from "./declarations.ts";
 import type { Entry } from "./entry.ts";
@@ -55,7 +54,7 @@ function describeKeys(
       parts.add(inner);
   }
   const items = [...parts].flatMap((part) => (part.kind === "object" ? part.items : []));
-  return [...groupBy(items, ({ key }) => literalKey(key) ?? "")].map(([name, own]) => ({
+  return [...Map.groupBy(items, ({ key }) => literalKey(key) ?? "")].map(([name, own]) => ({
     name,
     role: "value",
     notes: ["host variable"],

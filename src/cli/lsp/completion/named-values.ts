@@ -2,7 +2,6 @@
 import { literalKey } from "../../../compiler/index.ts";
 import { type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { kinds } from "../../../resources/index.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
 import { compilerSettings } from "../../reference/resource-type-page.ts";
 import type { Document } from "../document.ts";
@@ -142,7 +141,7 @@ function listModuleValues(
   const listEarlier = (type: string) =>
     listInCircuit(type).filter(({ start }) => start < (limit ?? Infinity));
   const listResources = (type: string) =>
-    [...groupBy(listDeclared(type), ({ labels }) => labels[0]?.value ?? "")].map(([name, declared]) => {
+    [...Map.groupBy(listDeclared(type), ({ labels }) => labels[0]?.value ?? "")].map(([name, declared]) => {
       const schema = resourceTypes[type]!.get(name)?.schema;
       return object(name, () =>
         declared.map((one) => describeInstances(one, () => (schema ? listAttributes(schema) : []))),

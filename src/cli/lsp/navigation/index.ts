@@ -1,6 +1,5 @@
 /** @module Handles the requests for definitions, references, the outline and renaming. */
 import { LSPErrorCodes, ResponseError, type WorkspaceEdit } from "vscode-languageserver";
-import { groupBy } from "../../../values/group-by.ts";
 import { toLocation, toRange, toUri } from "../document.ts";
 import type { Feature } from "../feature.ts";
 import type { SourceEdit } from "./moved-edits.ts";
@@ -51,7 +50,7 @@ function reportRefusal<T>(respond: () => T): T | ResponseError {
 }
 
 function toWorkspaceEdit(edits: readonly SourceEdit[]): WorkspaceEdit {
-  const files = [...groupBy(edits, ({ range }) => toUri(range.file))];
+  const files = [...Map.groupBy(edits, ({ range }) => toUri(range.file))];
   const toTextEdit = ({ range, text }: SourceEdit) => ({ range: toRange(range), newText: text });
   return { changes: Object.fromEntries(files.map(([uri, inFile]) => [uri, inFile.map(toTextEdit)])) };
 }

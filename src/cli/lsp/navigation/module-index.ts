@@ -1,5 +1,4 @@
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import type { Workspace } from "../workspace.ts";
 import {
   type Declaration,
@@ -53,7 +52,7 @@ export class ModuleIndex {
       const declarations = listModuleDeclarations(this.workspace, directory);
       this.#modules.set(
         directory,
-        groupBy(declarations, ({ name }) => name),
+        Map.groupBy(declarations, ({ name }) => name),
       );
     }
     return this.#modules.get(directory)!;

@@ -1,6 +1,5 @@
 /** @module Replaces the rows of a circuit that need no review with one line. */
 
-import { groupBy } from "../../../values/group-by.ts";
 import { type InstanceDisplayStatus, plannedLabel, stateAppearances } from "./status-labels.ts";
 
 interface Row {
@@ -31,7 +30,7 @@ export function foldBookkeeping<R extends Row>(
         foldable.length >= minFoldedRows,
     ),
   );
-  const counts = [...groupBy([...hidden], ({ state }) => state)].map(([state, rows]) => {
+  const counts = [...Map.groupBy([...hidden], ({ state }) => state)].map(([state, rows]) => {
     const count = rows.reduce((sum, { changes }) => sum + changes.length, 0);
     return `${count} ${isApplied ? stateAppearances[state].label : plannedLabel(state)}`;
   });

@@ -7,7 +7,6 @@ import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan } from "../../../engine/index.ts";
 import type { AppliedChangeResult } from "../../../engine/json/index.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { formatCompletedCounts } from "./summary-counts.ts";
 
@@ -32,13 +31,13 @@ export function summarizeHostResults(
   const empty = { table: "", notStarted: new Set<string>() };
   if (rollouts.length === 0 && !results.some(isUnfinished)) return empty;
   const work = results.filter(({ change }) => change.host !== undefined && change.decision.action !== "none");
-  const byHost = groupBy(work, ({ change }) => change.host!);
+  const byHost = Map.groupBy(work, ({ change }) => change.host!);
   if (byHost.size < 2 || (rollouts.length === 0 && !work.some(isUnfinished))) return empty;
   const hosts = new Set([
     ...rollouts.flatMap(({ batches }) => batches.flat()),
     ...[...byHost.keys()].sort(compareText),
   ]);
-  const byText = groupBy(
+  const byText = Map.groupBy(
     [...hosts].filter((host) => byHost.has(host)),
     (host) => describeHostResult(byHost.get(host)!),
   );

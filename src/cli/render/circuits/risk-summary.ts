@@ -1,7 +1,6 @@
 /** @module Renders the end of a long plan, which repeats its deletions, reboots, restarts and changes of access. */
 import { describeDataLoss } from "../../../core/index.ts";
 import { displayWidth, sanitizeLine } from "../../../diagnostics/terminal-text.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { describeCreationDoubt } from "../creation-doubt.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { classifyRisk, isDestructive, type Risk } from "./classify-risk.ts";
@@ -29,7 +28,7 @@ const maxRepeatedLength = 100;
 
 /** Lists the rows that have a {@link Risk}, under a heading for each risk. Returns an empty string if there are none. */
 export function renderRiskSummary(listing: DescribedInstanceList, options: PlanSectionRenderOptions): string {
-  const byRisk = groupBy(listing.changes, classifyRisk);
+  const byRisk = Map.groupBy(listing.changes, classifyRisk);
   const lines = headings.flatMap(([risk, heading]) => {
     const rows = groupIntoSections({ ...listing, changes: byRisk.get(risk) ?? [] }, false).flatMap(
       ({ rows }) => rows,

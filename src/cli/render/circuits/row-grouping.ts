@@ -8,7 +8,6 @@ import { classifyEffect, isBookkeeping } from "../../../engine/json/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { getActionPhase, runsBeforeAction } from "../../../revision/handlers/maintenance-change.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import type { PlanOutputLine } from "../plan-line.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
@@ -155,12 +154,12 @@ export function groupIntoSections(
   for (const [i, { circuit }] of all.entries())
     if (circuit !== undefined || !turns.has(circuit)) turns.set(circuit, i);
   const getTurn = ([, [first]]: [string, readonly PlannedChange[]]) => turns.get(first!.circuit)!;
-  const sections = [...groupBy(all, getSectionTitle)].sort((a, b) => getTurn(a) - getTurn(b));
+  const sections = [...Map.groupBy(all, getSectionTitle)].sort((a, b) => getTurn(a) - getTurn(b));
   return sections.flatMap(([circuit, changes]) => {
     const ordered = inExecutionOrder(changes).toSorted((a, b) => getLateness(a) - getLateness(b));
     const byFirstChange = new Map<PlannedChange, PlanStepRow>();
     // The steps are described one at a time, because the diffs of a whole fleet are several times as large as its plan.
-    for (const [name, instances] of groupBy(ordered, createRowNamer(changes))) {
+    for (const [name, instances] of Map.groupBy(ordered, createRowNamer(changes))) {
       const described = instances
         .map((change) => ({ change, ...describe(change, expand) }))
         .filter(({ state }) => !statesWithoutRow.has(state));
@@ -188,7 +187,7 @@ function inExecutionOrder(changes: readonly PlannedChange[]): readonly PlannedCh
   const first = changes.filter(runsBeforeAction);
   if (first.length === 0) return changes;
   // Deletions are already listed in the order in which they run.
-  const replaced = groupBy(
+  const replaced = Map.groupBy(
     first.filter(({ decision }) => decision.action === "replace"),
     ({ member }) => member,
   );
@@ -236,7 +235,7 @@ function groupIntoRows(
   // A maintenance action nearly always names its host, which would give each host a row of its own.
   const key = (one: ChangeWithDescription) =>
     getActionPhase(one.change) === undefined ? head(one) : { ...head(one), subject: "" };
-  const rows = groupBy(described, (one) =>
+  const rows = Map.groupBy(described, (one) =>
     JSON.stringify([expand ? one.change.address : one.change.type, key(one)]),
   );
   return [...rows.values()].map((row) => ({
@@ -260,7 +259,7 @@ function groupIntoVariants(
   described: readonly ChangeWithDescription[],
   maxVariants: number,
 ): Pick<PlanStepRow, "variants" | "variantCount"> {
-  const groups = [...groupBy(described, getVariantKey).values()];
+  const groups = [...Map.groupBy(described, getVariantKey).values()];
   const variants = groups.slice(0, maxVariants).map((variant) => {
     const { body, sideEffects } = variant[0]!;
     return { changes: extractChanges(variant), body, sideEffects };

@@ -3,7 +3,6 @@
  * text repeats across hosts, so each string and diff is stored once and referenced by index.
  */
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import {
   createRowNamer,
   type DescribedInstanceList,
@@ -106,7 +105,7 @@ export function buildPageData({
       JSON.stringify((fits ? lines : omittedDiffNotice).map((line) => texts.indexOf(line))),
     );
   };
-  const circuits = [...groupBy(all, getSectionTitle)].map(([name, changes]) => {
+  const circuits = [...Map.groupBy(all, getSectionTitle)].map(([name, changes]) => {
     const described = changes.map((change) => ({ change, ...describe(change, true) }));
     const rowName = createRowNamer(changes);
     const cells = described.map(

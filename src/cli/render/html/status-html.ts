@@ -2,7 +2,6 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { countHosts, type Finding, type HostState, type HostStatus } from "../../../engine/history/index.ts";
 import type { CheckResult, CheckStatus } from "../../../fleet/index.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import {
   countColumns,
   describeHosts,
@@ -56,7 +55,7 @@ export function statusHtml(status: WorkspaceStatus, now: Date): string {
 }
 
 function hostTableHtml(hosts: readonly HostStatus[]): string {
-  const groups = groupBy(hosts, ({ name, ...rest }) =>
+  const groups = Map.groupBy(hosts, ({ name, ...rest }) =>
     hosts.length > maxSeparateHosts ? JSON.stringify(rest) : name,
   );
   const rows = [...groups.values()].map((group) => {

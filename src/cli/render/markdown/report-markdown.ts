@@ -7,7 +7,6 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import {
   type CircuitPlanSection,
   groupIntoSections,
@@ -104,7 +103,7 @@ function hostsText({ changes }: Pick<PlanStepRow, "changes">, hosts: ReadonlySet
 }
 
 function rowParts(section: CircuitPlanSection): readonly MarkdownReportSection[] {
-  const byTitle = groupBy(section.rows, formatRowTitle);
+  const byTitle = Map.groupBy(section.rows, formatRowTitle);
   return section.rows.flatMap((row) => {
     const title = formatRowTitle(row);
     const isAmbiguous = byTitle.get(title)!.length > 1;

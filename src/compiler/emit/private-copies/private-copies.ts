@@ -7,7 +7,6 @@ import { existsSync, realpathSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
 import { type ExpressionReference, findReferences } from "../../../lang/eval/references.ts";
 import { type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { callVariable, sshSettingsLocal } from "../../calls/module-interface-names.ts";
 import { createSensitivityTest } from "../../check/may-be-sensitive.ts";
@@ -38,7 +37,7 @@ export const withPrivateCopies = memoize(
 function copyCalledModules(caller: Configuration): Configuration {
   const modules = new Map(caller.modules);
   const mayBeSensitive = createSensitivityTest(caller);
-  for (const [module, calls] of groupBy([...modules.values()], ({ configuration }) => configuration)) {
+  for (const [module, calls] of Map.groupBy([...modules.values()], ({ configuration }) => configuration)) {
     if (module === undefined || !calls.every((call) => mayUseCopy(call, caller))) continue;
     const folded = foldUnusedFeatures(relocateModule(calls[0]!, caller), readCallerFeatures(calls));
     const outputs = [...folded.outputs].filter(

@@ -5,7 +5,6 @@
  * linear in the number of hosts. Ranks follow all dependencies, so the edges cannot close a cycle.
  */
 
-import { groupBy } from "../../../values/group-by.ts";
 import { getCircuitRank } from "../../evaluate/circuit-order.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import { isFinalRun } from "../../plan/planned-instance.ts";
@@ -73,7 +72,7 @@ export function withLaterCircuits(
 ): ReadonlyMap<string, readonly string[]> {
   const getSubject = (resource: string) => byResource.get(resource)![0]!.subject;
   const steps = [...dependents.keys()].filter((resource) => getSubject(resource).role === "step");
-  const byCircuit = groupBy(steps, (resource) => getSubject(resource).circuit);
+  const byCircuit = Map.groupBy(steps, (resource) => getSubject(resource).circuit);
   if (byCircuit.size < 2) return dependents;
   const turns = new HostTurns<string>();
   for (const { subject } of steps.flatMap((resource) => byResource.get(resource)!))
@@ -83,7 +82,7 @@ export function withLaterCircuits(
       subject.circuit!,
       subject.circuit!,
     );
-  const next = groupBy([...turns.listAdjacent()], ([earlier]) => earlier);
+  const next = Map.groupBy([...turns.listAdjacent()], ([earlier]) => earlier);
   const position = new Map(steps.map((resource, i) => [resource, i]));
   const extended = new Map(dependents);
   for (const [circuit, pairs] of next) {
@@ -111,7 +110,7 @@ class HostTurns<T> {
   *listAdjacent(): Iterable<readonly [earlier: T, later: T]> {
     for (const circuits of this.#hosts.values()) {
       const sorted = [...circuits.values()].sort((a, b) => a.rank - b.rank);
-      const turns = [...groupBy(sorted, ({ rank }) => rank).values()];
+      const turns = [...Map.groupBy(sorted, ({ rank }) => rank).values()];
       for (const [i, turn] of turns.entries())
         for (const earlier of turns[i - 1] ?? [])
           for (const later of turn) yield [earlier.value, later.value];

@@ -3,7 +3,6 @@
  * together. Hosts do not wait for each other between the steps of a sequence.
  */
 import { instanceAddress } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
@@ -68,7 +67,7 @@ export function findStepSequences(
 
 /** Splits a sequence into one task per host. */
 export function createStepSequenceTasks(all: readonly PlannedInstance[]): readonly StepSequenceTask[] {
-  const byHost = [...groupBy(all, ({ subject }) => subject.host).values()];
+  const byHost = [...Map.groupBy(all, ({ subject }) => subject.host).values()];
   return byHost.map((instances) => ({
     taskType: "step_sequence",
     instance: instances[0]!,

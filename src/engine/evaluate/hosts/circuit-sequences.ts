@@ -1,6 +1,5 @@
 /** @module Finds the circuits that share hosts, and therefore run one after another (rule X13). */
 
-import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import type { LoadedConfiguration, LoadedResource } from "../load-configuration.ts";
 import { oncePerRun } from "../run-cache.ts";
@@ -39,7 +38,7 @@ const indexEarlierResources = memoize((loaded: LoadedConfiguration) => {
   for (const names of listCircuitSequences(loaded))
     for (const name of names)
       for (const other of names) if (ranks.get(other)! < ranks.get(name)!) earlier.get(name)!.add(other);
-  const byCircuit = groupBy(
+  const byCircuit = Map.groupBy(
     [...loaded.resources.keys()],
     (address) => loaded.resources.get(address)!.resource.origin?.circuit,
   );

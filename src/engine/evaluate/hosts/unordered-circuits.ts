@@ -3,7 +3,6 @@
 import { needsOrder } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { suggestDependency } from "../circuit-order.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { listCircuitSequences } from "./circuit-sequences.ts";
@@ -22,7 +21,7 @@ export function checkUnorderedCircuits(loaded: LoadedConfiguration): readonly Di
         return { block: `circuit "${name}"`, range, reference: previous, ...suggestion, suggestion };
       }),
     );
-  return [...groupBy(missing, ({ range }) => range)].map(([range, entries]) => {
+  return [...Map.groupBy(missing, ({ range }) => range)].map(([range, entries]) => {
     const { block, suggestion } = entries[0]!;
     const references = [...new Set(entries.map(({ reference }) => reference))];
     const advice = suggestion

@@ -3,7 +3,6 @@
  * during apply.
  */
 import type { InstanceKey } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
@@ -141,5 +140,5 @@ const listOwnKeys = (expansion: InstanceExpansion): readonly OwnKey[] =>
   });
 
 const groupKeysByHost = memoize((expansion: InstanceExpansion) =>
-  groupBy(listOwnKeys(expansion), ({ host }) => host),
+  Map.groupBy(listOwnKeys(expansion), ({ host }) => host),
 );

@@ -3,7 +3,6 @@
 import { join } from "node:path";
 import { rmSync, writeFileSync } from "../../../platform/files/write.ts";
 import { instanceAddress } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -36,7 +35,7 @@ export function declareHostMoves(
       return { change, from, to: { key } };
     });
   const resources = new Map(
-    [...groupBy(stored, ({ from }) => from.resource)].map(([resource, all]) => [
+    [...Map.groupBy(stored, ({ from }) => from.resource)].map(([resource, all]) => [
       resource,
       { instances: new Map(all.map((one) => [one.to.key, one])) },
     ]),

@@ -8,7 +8,6 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { instanceAddress, isWithinAddress, withoutModuleKeys } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, textAt } from "../../../values/json/json-tree.ts";
 import { displayName } from "../../../values/step-name.ts";
@@ -71,7 +70,7 @@ export function buildTargets(
   if (!isSelective(rest)) return { targets: direct, includes: isDirect, problems: [] };
   const stored: StateResourcesByAddress = {
     resources: new Map(
-      [...groupBy(instances, ({ resource }) => resource)].map(([resource, own]) => [
+      [...Map.groupBy(instances, ({ resource }) => resource)].map(([resource, own]) => [
         resource,
         { instances: new Map(own.map(({ key }) => [key, { dependencies: [] }])) },
       ]),
@@ -133,7 +132,7 @@ export function toTargetAddresses(
   instances: readonly { readonly resource: string; readonly address: string }[],
   selected: ReadonlySet<string>,
 ): readonly string[] {
-  return [...groupBy(instances, ({ resource }) => resource)].flatMap(([resource, own]) => {
+  return [...Map.groupBy(instances, ({ resource }) => resource)].flatMap(([resource, own]) => {
     const selectedInstances = own.filter(({ address }) => selected.has(address));
     return selectedInstances.length === own.length
       ? [resource]
@@ -193,7 +192,7 @@ export function checkPlanWithinSelection(
 }
 
 function unselectedStepsError(unselected: readonly PlannedChange[], names: RunFilterOptions): Diagnostic {
-  const steps = [...groupBy(unselected, getResourceAddress)].map(([resource, changes]) => {
+  const steps = [...Map.groupBy(unselected, getResourceAddress)].map(([resource, changes]) => {
     const hosts = [...new Set(changes.flatMap(({ host }) => host ?? []))];
     const where = hosts.length > 3 ? `${hosts.length} hosts` : hosts.join(", ");
     return `${changes[0]!.member ?? resource}${where === "" ? "" : ` on ${where}`}`;

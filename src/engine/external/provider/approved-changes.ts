@@ -19,7 +19,6 @@ import { type RunEvidence, withRunEvidence } from "../../../revision/handlers/ru
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
 import type { Decision } from "../../../revision/plan-decision.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { indexPlannedObjects, type PlannedObjectIndex } from "../../../values/planned-object-index.ts";
@@ -75,7 +74,7 @@ export class ApprovedChanges {
       if (plansAdoption(decision)) this.#adopting.set(address, decision);
     this.#byType.clear();
     this.createsOtherResources = false;
-    for (const [type, group] of groupBy(pending, (change) => change.type)) {
+    for (const [type, group] of Map.groupBy(pending, (change) => change.type)) {
       const stored = group.filter(({ before }) => !isNull(before));
       const created = group.filter(({ decision: { action } }) => action === "create" || action === "replace");
       this.createsOtherResources ||= created.length > 0 && !type.startsWith("conn3x_");

@@ -1,7 +1,6 @@
 /** @module Keeps OpenTofu or Terraform from changing frozen hosts (rule P8). */
 
 import { appendDetail, type Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { FreezeGate } from "../../apply/freeze-gate.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -71,7 +70,7 @@ export function watchFreezes(
 
 /** Returns the stored dependencies, without which the selection would not know the steps that were removed. */
 function describeState(changes: readonly PlannedChange[]): StateResourcesByAddress {
-  const resources = [...groupBy(changes, getResourceAddress)].map(([resource, own]) => {
+  const resources = [...Map.groupBy(changes, getResourceAddress)].map(([resource, own]) => {
     const instances = new Map(own.flatMap(({ key, prior }) => (prior ? [[key, prior] as const] : [])));
     return [resource, { instances }] as const;
   });

@@ -10,7 +10,6 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { findStopReason } from "../../../host/rollout/host-batches.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
@@ -99,7 +98,7 @@ export function splitIntoStages(
   const before = findCircuitDependencies(source);
   const stages = sortCircuits(batchedCircuits, before).flatMap(({ circuit, own: circuitChanges, fleet }) => {
     // Every host depends on a `run_once` step. Its own host comes later if the step is skipped and others are in maintenance.
-    const batches = groupBy(circuitChanges, (change) =>
+    const batches = Map.groupBy(circuitChanges, (change) =>
       scheduled.getOrigin(change)?.runOnce && isPlannedAsSkipped(change)
         ? 0
         : fleet.batchOf.get(change.host!),

@@ -2,7 +2,6 @@
 
 import { createAliasSearch, hostAliasError } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { formatHint } from "../objects/retained-object-warnings.ts";
@@ -16,7 +15,7 @@ export function checkHostAliases(changes: readonly PlannedChange[]): readonly Di
   const pairs = changes.flatMap((one) => (machines.has(one.decision.machine) && search(one)) || []);
   if (pairs.length === 0) return [];
   const suggest = createMoveSuggester(changes.filter((one) => !isDeleted(one)));
-  return [...groupBy(pairs, ({ removed }) => removed.decision.machine).values()].map((group) => {
+  return [...Map.groupBy(pairs, ({ removed }) => removed.decision.machine).values()].map((group) => {
     const { removed, declared } = group[0]!;
     const moves = group.flatMap(
       (pair) =>

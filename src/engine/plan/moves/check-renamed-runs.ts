@@ -4,7 +4,6 @@ import { identifyMachine, identifyRun, isDelegated } from "../../../core/index.t
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import { instanceAddress, withoutModuleKeys } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { displayName } from "../../../values/step-name.ts";
 import type { Value } from "../../../values/value.ts";
@@ -38,7 +37,7 @@ export function checkRenamedRuns(
     .flatMap((one) => toRun(one, one.before))
     .filter((one) => !blocks.some((block) => matchesRemovedBlock(block, one)));
   if (removed.length === 0) return [];
-  const [byPlace, unpaired] = [groupBy(removed, ({ run, place }) => run + place), new Set(removed)];
+  const [byPlace, unpaired] = [Map.groupBy(removed, ({ run, place }) => run + place), new Set(removed)];
   const suggest = createMoveSuggester(changes.filter(({ decision }) => decision.action !== "delete"));
   const pairs = changes
     .filter(({ decision }) => decision.action === "create" && !isRecordedWithoutRunning(decision))
@@ -60,7 +59,7 @@ export function checkRenamedRuns(
         old && suggest(old.address, isAnywhere ? instanceAddress(now.resource, old.key) : now.address);
       return move ? { old, now, move } : [];
     });
-  return [...groupBy(pairs, ({ move }) => identifyMove(move)).values()].map((group) => {
+  return [...Map.groupBy(pairs, ({ move }) => identifyMove(move)).values()].map((group) => {
     const { old, now } = group[0]!;
     const moves = group.map(({ move }) => move);
     const names = new Set(group.map(({ now }) => displayName({ ...now, host: undefined })));

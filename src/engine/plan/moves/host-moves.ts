@@ -2,7 +2,6 @@
 
 import { identifyMachine, isDelegated, upgradeState } from "../../../core/index.ts";
 import { formatHostKey, type InstanceKey, splitResourceAddress } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { objectValue, stringValue, type Value } from "../../../values/value.ts";
@@ -49,9 +48,9 @@ export function findHostMoves<T>(
       return parts && !hosts.has(parts.host) ? { ...parts, circuit: circuit!, resource, key, instances } : [];
     });
   });
-  return [...groupBy(unlisted, ({ circuit }) => circuit)].flatMap(([circuit, all]) => {
+  return [...Map.groupBy(unlisted, ({ circuit }) => circuit)].flatMap(([circuit, all]) => {
     const [machines, taken] = [groupHostsByMachine(loaded, circuit), new Set<string>()];
-    return [...groupBy(all, ({ host }) => host).values()].flatMap((old) => {
+    return [...Map.groupBy(all, ({ host }) => host).values()].flatMap((old) => {
       const objects = old.flatMap(
         ({ instances, key, resource }) => decode(instances.get(key)!, resource) ?? [],
       );
@@ -81,7 +80,7 @@ function groupHostsByMachine(
   const steps = [...loaded.resources.values()].filter(
     ({ resource: { origin } }) => origin?.circuit === circuit && origin.runOn === undefined,
   );
-  return groupBy(hosts?.keys() ?? [], (name) => {
+  return Map.groupBy(hosts?.keys() ?? [], (name) => {
     const host = hosts!.get(name)!;
     for (const { resource, decoder, module } of steps) {
       const value = resource.origin!.ownKeys ? objectValue(new Map([["host", host]])) : host;

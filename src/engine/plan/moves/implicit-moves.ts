@@ -7,7 +7,6 @@ import { identifyAction, identifyObject, type Provider } from "../../../core/ind
 import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { type InstanceKey, splitResourceAddress } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
@@ -52,9 +51,9 @@ type Expansions = ReadonlyMap<string, InstanceExpansion | undefined>;
 export function findImplicitMoves(search: MoveSearch): readonly MovedInstance[] {
   if (search.state.resources.size === 0) return [];
   const expansions = expandBeforePlanning(search.loaded);
-  const removed = groupBy(listRemoved(search, expansions), ({ identity }) => identity);
+  const removed = Map.groupBy(listRemoved(search, expansions), ({ identity }) => identity);
   if (removed.size === 0) return [];
-  const added = groupBy(listAdded(search, expansions, removed), ({ identity }) => identity);
+  const added = Map.groupBy(listAdded(search, expansions, removed), ({ identity }) => identity);
   return [...added]
     .flatMap(([identity, successors]) => pair(removed.get(identity)!, successors))
     .map(([{ resource, key }, to]) => ({

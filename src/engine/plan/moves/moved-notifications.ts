@@ -7,7 +7,6 @@ import { identifyAction } from "../../../core/index.ts";
 import { getMaintenancePhase } from "../../../revision/handlers/maintenance-action.ts";
 import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { once } from "../../../values/memoize.ts";
 import type { Value } from "../../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "../change-reasons.ts";
@@ -28,7 +27,7 @@ export function withMovedNotifications(
   getSuccessor: SuccessorLookup,
 ): readonly PlannedInstance[] {
   const hosts = new Set(instances.filter(mayRun).map(({ subject }) => subject.host));
-  const byHost = groupBy(
+  const byHost = Map.groupBy(
     instances.filter(({ subject }) => hosts.has(subject.host)),
     ({ subject }) => subject.host,
   );

@@ -3,7 +3,6 @@
 import { findMentionedObject } from "../../../core/index.ts";
 import { appendDetail, type Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { getCircuitRank, suggestDependency } from "../../evaluate/circuit-order.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
@@ -39,7 +38,7 @@ export function explainCircuitOrder(
 }
 
 const groupChangesByHost = memoize((all: readonly PlannedInstance[]) =>
-  groupBy(
+  Map.groupBy(
     all.filter(({ decision }) => decision.action !== "none"),
     ({ subject }) => subject.host,
   ),
@@ -62,7 +61,7 @@ function describeBlockedCircuits(
 }
 
 const groupByDependency = memoize(({ circuitOrder }: LoadedConfiguration) =>
-  groupBy(
+  Map.groupBy(
     [...circuitOrder.dependencies].flatMap(([dependent, others]) =>
       [...others].map((dependency) => ({ dependent, dependency })),
     ),

@@ -18,7 +18,6 @@ import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { withoutInstanceKey } from "../../../values/address.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { displayName } from "../../../values/step-name.ts";
@@ -112,9 +111,9 @@ function findRenamedActions(changes: readonly ReviewedChange[]): readonly Retain
     // With `run_on`, unrelated hosts perform the same action on one machine.
     return action && (getFields(object)!.get("delegated")?.data ? action + subject.host : action);
   };
-  const removed = groupBy(changes.filter(isDeleted), identify);
+  const removed = Map.groupBy(changes.filter(isDeleted), identify);
   if (removed.size === 0) return [];
-  const added = groupBy(
+  const added = Map.groupBy(
     changes.filter((one) => one.decision.action === "create" && willRun(one)),
     identify,
   );
@@ -145,7 +144,7 @@ function renameWarnings(
     changes.flatMap(({ subject, decision }) => (decision.action === "create" ? [] : subject.address)),
   );
   const suggestions = pairs.map((pair) => ({ ...pair, move: suggestMove(pair.address, pair.retainedBy) }));
-  const groups = groupBy(suggestions, (one) => (one.move ? identifyMove(one.move) : JSON.stringify(one)));
+  const groups = Map.groupBy(suggestions, (one) => (one.move ? identifyMove(one.move) : JSON.stringify(one)));
   return [...groups.values()].map((group) => {
     const moves = group.flatMap(({ move, retainedBy }) => (move && !stored.has(retainedBy) ? move : []));
     const hint =
@@ -185,7 +184,7 @@ function createRunFinder(
   changes: readonly ReviewedChange[],
 ): (pair: RetainedObject, move: SuggestedMove) => readonly string[] {
   const byAddress = new Map(changes.map((one) => [one.subject.address, one]));
-  const triggered = groupBy(
+  const triggered = Map.groupBy(
     changes.filter(
       (one) => (one.decision.action === "replace" || one.decision.runEvidence?.cause) && willRun(one),
     ),

@@ -10,7 +10,6 @@ import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts
 import { hasOnlyOnboardedRevisions, isOnboardedRevision } from "../../../revision/handlers/markers.ts";
 import type { OnboardingDecision, OnboardingObstacle } from "../../../revision/onboarding-decision.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";
@@ -126,10 +125,10 @@ class OnboardingPlanner {
   ) {
     this.#loaded = loaded;
     this.#listForeign = listForeign;
-    this.#byResource = groupBy(changes, ({ resource }) => resource);
-    this.#byLocation = groupBy(changes, getLocation);
-    this.#deletionsByCircuit = groupBy(changes.filter(isDeletedStep), ({ circuit }) => circuit);
-    this.#runOnceByCircuit = groupBy(
+    this.#byResource = Map.groupBy(changes, ({ resource }) => resource);
+    this.#byLocation = Map.groupBy(changes, getLocation);
+    this.#deletionsByCircuit = Map.groupBy(changes.filter(isDeletedStep), ({ circuit }) => circuit);
+    this.#runOnceByCircuit = Map.groupBy(
       [...loaded.resources.keys()].filter((address) => this.#getOrigin(address)?.runOnce),
       (address) => this.#getOrigin(address)!.circuit,
     );
@@ -262,7 +261,7 @@ class OnboardingPlanner {
       const all = [...(this.#byResource.get(resource) ?? []), ...this.#listForeign(resource)];
       this.#active.set(
         resource,
-        groupBy(
+        Map.groupBy(
           all.filter((one) => !isNew(one) || !isSkipped(one)),
           ({ host }) => host,
         ),

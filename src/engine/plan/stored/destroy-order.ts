@@ -1,6 +1,5 @@
 /** @module Orders deletions in the reverse of the creation order, except that an object is deleted after its users. */
 
-import { groupBy } from "../../../values/group-by.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { type DependenciesByNode, sortTopologically } from "../../graph/topological-sort.ts";
 import { createDependencyResolver } from "../../state/stored-dependencies.ts";
@@ -39,7 +38,7 @@ export function destroyDependencies(
 
 export const groupByResource = (
   instances: readonly PlannedInstance[],
-): ReadonlyMap<string, readonly PlannedInstance[]> => groupBy(instances, ({ resource }) => resource);
+): ReadonlyMap<string, readonly PlannedInstance[]> => Map.groupBy(instances, ({ resource }) => resource);
 
 function resourceDestroyOrder(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
@@ -66,7 +65,7 @@ function findOwners(
   loaded: LoadedConfiguration,
 ): DependenciesByNode {
   const stored = [...byResource.values()].flat().flatMap(({ existing }) => existing ?? []);
-  const byUser = groupBy(findObjectUsers(stored, loaded), ({ user }) => user.resource);
+  const byUser = Map.groupBy(findObjectUsers(stored, loaded), ({ user }) => user.resource);
   return new Map([...byUser].map(([user, pairs]) => [user, pairs.map(({ owner }) => owner.resource)]));
 }
 

@@ -5,7 +5,6 @@ import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnos
 import { checkGroupsExist } from "../../../host/inventory/check-groups-exist.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isPlainObject, type Plain, toPlain } from "../../../values/plain-data.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
@@ -31,7 +30,7 @@ export function checkEmptiedCircuits(
     return !isPartial && own.every(({ decision }) => decision.action === "delete") && own.some(losesHost);
   };
   const removals = changes.filter((change) => removesObject(change) === "yes" && !change.decision.keeps);
-  return [...groupBy(removals, ({ circuit }) => circuit)].flatMap(([name = "", own]) => {
+  return [...Map.groupBy(removals, ({ circuit }) => circuit)].flatMap(([name = "", own]) => {
     const block = loaded.circuits.get(name);
     if (block === undefined) return [];
     const { hosts, groupUsage } = block.circuit;

@@ -3,7 +3,6 @@
  * run them again. They share one host, because a step may need the files of an earlier one.
  */
 
-import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
@@ -64,7 +63,7 @@ export function findOrderingBlock(
  */
 export function keepRunOnceHosts(loaded: LoadedConfiguration, stored: RunOnceHosts): LoadedConfiguration {
   const keptHosts = new Map<string, string>();
-  for (const [circuit, steps] of groupBy(
+  for (const [circuit, steps] of Map.groupBy(
     listRunOnceSteps(loaded),
     ({ resource }) => resource.origin!.circuit,
   )) {

@@ -10,7 +10,6 @@ import { findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { instanceAddress } from "../../../values/address.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { once } from "../../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../../values/nested-values.ts";
@@ -126,7 +125,7 @@ function warnAboutMoves(
   loaded: LoadedConfiguration,
   { isExternal, runOnceHosts }: WarningOptions,
 ): readonly Diagnostic[] {
-  const byResource = groupBy([...changes, ...leftOut], getResourceAddress);
+  const byResource = Map.groupBy([...changes, ...leftOut], getResourceAddress);
   const moves = steps.flatMap(({ resource: { address, range } }) => {
     const own = byResource.get(address) ?? [];
     const created = own.find(({ decision, after }) => decision.action === "create" && !isSkipped(after));
@@ -137,7 +136,7 @@ function warnAboutMoves(
       return [];
     return { circuit: created.circuit!, member: created.member!, from: hosts[0]!, to: created.host!, range };
   });
-  return [...groupBy(moves, ({ circuit, from }) => `${circuit} ${from}`).values()].map((group) => {
+  return [...Map.groupBy(moves, ({ circuit, from }) => `${circuit} ${from}`).values()].map((group) => {
     const { circuit, from, to, range } = group[0]!;
     const block = findOrderingBlock(loaded, circuit);
     const [members, isListed] = [

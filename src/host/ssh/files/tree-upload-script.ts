@@ -13,7 +13,6 @@ import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { type TarContent, type TarMember, toTarContent } from "../../../platform/files/tar.ts";
 import { formatMode } from "../../../values/file-mode.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { preserveFunctions } from "../../shell/preserve-attributes.ts";
 import { lines, raw, type Script, script } from "../../shell/script.ts";
@@ -59,7 +58,7 @@ export function buildTreeUpload(destination: TreeDestination, entries: readonly 
   });
   const files = staged.filter((entry) => entry.type === "file");
   const byMode = [
-    ...groupBy([...files, ...staged.filter((entry) => entry.type === "directory")], (e) => e.mode),
+    ...Map.groupBy([...files, ...staged.filter((entry) => entry.type === "directory")], (e) => e.mode),
   ];
   // Temporary files are named after a path in their directory.
   const getTemporaryPath = (directory: string) => `${posix.join(root, directory)}/.`;
@@ -109,7 +108,7 @@ const planPlacements = (entries: readonly Entry[]): readonly Placement[] =>
     const names = entries
       .filter((entry) => isNew === (entry.type !== "file" || entry.isNew))
       .map(({ name }) => name);
-    return [...groupBy(names, posix.dirname)].flatMap(([directory, siblings]) =>
+    return [...Map.groupBy(names, posix.dirname)].flatMap(([directory, siblings]) =>
       splitArguments(siblings).map((some) => ({ directory, isNew, names: some })),
     );
   });

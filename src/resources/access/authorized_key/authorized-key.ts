@@ -25,7 +25,6 @@ import {
   definiteValue,
   errorAt,
   excerpt,
-  groupBy,
   isSameSet,
   notKnownYet,
   type Operation,
@@ -267,7 +266,7 @@ function readValues({
     : undefined;
   return {
     ...(!isSameSet(entries.map(format), parseDeclaredKeys(settings).map(format)) && {
-      key: [...groupBy(entries, ({ key }) => key).values()]
+      key: [...Map.groupBy(entries, ({ key }) => key).values()]
         .flatMap((copies) => [...new Set(copies.map(format))].slice(0, maxLinesPerKey))
         .join("\n"),
     }),

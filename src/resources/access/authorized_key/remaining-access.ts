@@ -8,7 +8,6 @@ import {
   excerpt,
   type FactQuery,
   getFacts,
-  groupBy,
   type HostCheck,
   lines,
   listClaimedNames,
@@ -43,7 +42,7 @@ function parseIndex(stdout: Buffer): KeyIndex {
       })),
     );
   });
-  return groupBy(entries, ({ key }) => key);
+  return Map.groupBy(entries, ({ key }) => key);
 }
 
 /** Reads the key files of all accounts once in a run, regardless of the number of steps that revoke a key. */

@@ -3,7 +3,7 @@
  * (sshd_config(5)).
  */
 
-import { groupBy, type PartialValues, type Planned, Unknown } from "../../framework/index.ts";
+import { type PartialValues, type Planned, Unknown } from "../../framework/index.ts";
 import { type OpensshOption, parseOption, splitOptionValues } from "../shared/openssh/config-line.ts";
 import type { SshdSettings } from "./schema.ts";
 
@@ -82,7 +82,7 @@ export function collectGlobalOptions(
   const main = takeUntilMatchBlock(parseFileOptions(files, mainFile)).flatMap((option) =>
     includesDropIns(option) ? included : [option],
   );
-  return groupBy(files.has(mainFile) ? main : included, ({ keyword }) => keyword);
+  return Map.groupBy(files.has(mainFile) ? main : included, ({ keyword }) => keyword);
 }
 
 /** Returns the configuration files as they will be after the drop-in has been applied. */
@@ -122,7 +122,7 @@ export function readConfig(
   const match = options[0]?.keyword === "match" ? options[0].value : null;
   const winners = new Map(overrides.map(({ option, winner }) => [option.keyword, [winner]]));
   const declared = new Map(listSettings(dropIn).map((entry) => [entry[0].toLowerCase(), entry]));
-  const settings = [...groupBy(options.slice(match === null ? 0 : 1), ({ keyword }) => keyword)].map(
+  const settings = [...Map.groupBy(options.slice(match === null ? 0 : 1), ({ keyword }) => keyword)].map(
     ([keyword, optionsInFile]) => {
       const found = (winners.get(keyword) ?? optionsInFile).map(({ value }) => value).join("\n");
       const [name, text] = declared.get(keyword) ?? [

@@ -3,7 +3,7 @@
  * output of `sshd -T`, the trace has the file and line of each option, and the values as they were written.
  */
 
-import { groupBy, type Script, script, wildcardRegExp } from "../../framework/index.ts";
+import { type Script, script, wildcardRegExp } from "../../framework/index.ts";
 import { type OpensshOption, parseOption } from "../shared/openssh/config-line.ts";
 import { mainFile, type SshdOptionWithLocation } from "./config.ts";
 
@@ -104,7 +104,7 @@ export interface SshdOverride {
 
 /** Returns the options in `file` that lose to an option with a different value. */
 export function findOverrides({ global, matched }: SshdTrace, file: string): readonly SshdOverride[] {
-  const [globalByKey, matchedByKey] = [groupBy(global, getOptionKey), groupBy(matched, getOptionKey)];
+  const [globalByKey, matchedByKey] = [Map.groupBy(global, getOptionKey), Map.groupBy(matched, getOptionKey)];
   return [...global, ...matched]
     .filter((option) => option.file === file)
     .flatMap((option) => {
@@ -125,7 +125,7 @@ export function findAdditions(
   { global, matched }: SshdTrace,
   file: string,
 ): readonly SshdOptionWithLocation[] {
-  const [globalByKey, matchedByKey] = [groupBy(global, getOptionKey), groupBy(matched, getOptionKey)];
+  const [globalByKey, matchedByKey] = [Map.groupBy(global, getOptionKey), Map.groupBy(matched, getOptionKey)];
   const listWords = (option: OpensshOption) => normaliseValue(option).split(" ");
   return admittingKeywords.flatMap((key) => {
     const options = matchedByKey.get(key) ?? globalByKey.get(key) ?? [];

@@ -2,7 +2,6 @@
 
 import { posix } from "node:path";
 import {
-  groupBy,
   isPrivateText,
   lines,
   type Operation,
@@ -61,7 +60,7 @@ const logPath = (directory: string): string => `${directory}/conn3x-failure.log`
 function recreateServices({ services }: Model, names: readonly string[]): Script {
   const getDepth = (name: string): number =>
     1 + Math.max(0, ...Object.keys(services[name]?.depends_on ?? {}).map(getDepth));
-  return [...groupBy(names, getDepth)]
+  return [...Map.groupBy(names, getDepth)]
     .sort(([a], [b]) => a - b)
     .reduce(
       (all, [, level]) => script`${all} && c3x_up --no-start --force-recreate --build -- ${level}`,

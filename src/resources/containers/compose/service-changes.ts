@@ -1,7 +1,6 @@
 /** @module Compares the containers of a Compose project with its model. The plan, the refresh and the apply share the result. */
 
 import { isDeepStrictEqual } from "node:util";
-import { groupBy } from "../../framework/index.ts";
 import { findImagesByName } from "../container/settings-from-inspect.ts";
 import { type ComposeFacts, getLabel, type Model, type ProjectContainer, type Service } from "./facts.ts";
 
@@ -30,7 +29,7 @@ export function listServiceChanges(
   facts: ComposeFacts,
   isTriggered = false,
 ): readonly ServiceChange[] {
-  const containers = groupBy(facts.containers, (one) => getLabel(one, "service"));
+  const containers = Map.groupBy(facts.containers, (one) => getLabel(one, "service"));
 
   function findChange(name: string): Change | undefined {
     const service = model.services[name];

@@ -7,7 +7,6 @@ import {
   buildRecordsScript,
   type CommandResponse,
   definiteValue,
-  groupBy,
   knownEntries,
   oneOf,
   type Plain,
@@ -145,7 +144,7 @@ const stderrSeparator = "\x1e";
 export function defineInspectQuery<S extends EngineInspectTarget>(
   inspect: (subjects: readonly S[]) => Script,
 ) {
-  const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
+  const byEngine = (subjects: readonly S[]) => [...Map.groupBy(subjects, ({ engine }) => engine)];
   return {
     buildScript: (subjects: readonly S[]): Script =>
       buildRecordsScript(

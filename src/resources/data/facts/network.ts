@@ -1,7 +1,7 @@
 /** @module Parses the network facts of a host: interfaces, addresses, default route and DNS resolver. */
 
 import { isIP, isIPv4 } from "node:net";
-import { groupBy, type PartialValues } from "../../framework/index.ts";
+import type { PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { omittedInterfacePattern } from "./shared/omitted-interface-pattern.ts";
 import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./shared/validate-facts.ts";
@@ -15,7 +15,7 @@ export function parseNetworkFacts(
   getLines: (word: string) => readonly string[],
 ): PartialValues<FactsSettings> {
   const assigned = getLines("ip").flatMap(parseInterfaceAddress);
-  const byInterface = groupBy(assigned, ({ name }) => name);
+  const byInterface = Map.groupBy(assigned, ({ name }) => name);
   const addresses = [
     ...new Set([...assigned.map(({ address }) => address), ...getLines("address").filter(isAddress)]),
   ].sort();

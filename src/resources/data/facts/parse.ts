@@ -2,7 +2,7 @@
  * @module Parses the output of `facts.sh`.
  */
 
-import { groupBy, type PartialValues, parseConnection, ResponseError } from "../../framework/index.ts";
+import { type PartialValues, parseConnection, ResponseError } from "../../framework/index.ts";
 import { parseAnsibleFacts } from "./ansible/parse-ansible-facts.ts";
 import { parseHardwareFacts } from "./hardware.ts";
 import { parseNetworkFacts } from "./network.ts";
@@ -15,7 +15,7 @@ import { isName, nameOrEmpty } from "./shared/validate-facts.ts";
  * @throws ResponseError if the output is incomplete
  */
 export function parseFacts(output: string): PartialValues<FactsSettings> {
-  const linesByTag = groupBy(output.matchAll(/(?<=^|\n)(\S+?):? +([^\n]*)/g), ([, tag]) => tag);
+  const linesByTag = Map.groupBy(output.matchAll(/(?<=^|\n)(\S+?):? +([^\n]*)/g), ([, tag]) => tag);
   const getLines = (tag: string) => (linesByTag.get(tag) ?? []).map(([, , rest]) => rest!.trim());
   const text = (tag: string) => getLines(tag)[0] ?? "";
   const [hostname = "", kernel, architecture = ""] = text("uname").split(" ");

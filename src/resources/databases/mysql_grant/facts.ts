@@ -3,7 +3,7 @@
  * because each server version abbreviates its output differently.
  */
 
-import { groupBy, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
+import { knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { defineSqlQuery } from "../shared/client.ts";
 import { getAccountHost, groupRowsByTag, mysql, parseColumns, quoteLiteral } from "../shared/mysql.ts";
 import { type ColumnPrivilege, type IndirectPrivilege, subtractNames } from "../shared/privileges.ts";
@@ -188,7 +188,7 @@ ${indirectGrantsQuery}`,
         ["USAGE"],
       ).toSorted(),
       hasGrantOption: own.some(([, grantable]) => grantable === "YES"),
-      otherSpellings: [...groupBy(tagged("spelling"), ([database]) => database!)].map(
+      otherSpellings: [...Map.groupBy(tagged("spelling"), ([database]) => database!)].map(
         ([database, granted]) => ({
           database,
           held: subtractNames(

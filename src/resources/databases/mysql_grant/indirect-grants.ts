@@ -1,5 +1,4 @@
 /** @module Reads the privileges that reach a MySQL account through a role, PUBLIC or a database pattern. */
-import { groupBy } from "../../framework/index.ts";
 import { groupRowsByTag, selectByDialect } from "../shared/mysql.ts";
 
 /** A privilege of a grantee, which is spelled `'NAME'@'HOST'`. The database and the table are empty if it covers all. */
@@ -32,8 +31,8 @@ export function parseIndirectGrants(
   rows: readonly string[],
 ): (account: string) => readonly ServerPrivilege[] {
   const tagged = groupRowsByTag(rows);
-  const memberships = groupBy(tagged("member"), ([member]) => member!);
-  const privileges = groupBy(
+  const memberships = Map.groupBy(tagged("member"), ([member]) => member!);
+  const privileges = Map.groupBy(
     tagged("indirect").flatMap(([grantee = "", database = "", table = "", names = ""]) =>
       names.split(",").map((privilege) => ({ grantee, database, table, privilege })),
     ),

@@ -5,7 +5,6 @@
 
 import {
   type FactQuery,
-  groupBy,
   lines,
   notKnownYet,
   type Operation,
@@ -61,7 +60,7 @@ const endMarker = "conn3x-end";
 const groupByServer = <Q extends DatabaseConnectionSettings>(
   subjects: readonly (Q | null)[],
 ): readonly (readonly Q[])[] => [
-  ...groupBy(
+  ...Map.groupBy(
     subjects.filter((subject) => subject !== null),
     (subject) => JSON.stringify(loginSettingNames.map((name) => subject[name])),
   ).values(),

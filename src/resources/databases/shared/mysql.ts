@@ -3,7 +3,7 @@
  * result rows.
  */
 
-import { groupBy, raw, script, string } from "../../framework/index.ts";
+import { raw, script, string } from "../../framework/index.ts";
 import type { SqlScriptBuilder } from "./client.ts";
 import { requireServerSocket } from "./client.ts";
 import { loginSettings, nameValidator } from "./settings.ts";
@@ -107,6 +107,6 @@ export const parseColumns = (row: string): readonly string[] =>
  * looks up the rows for a label, without that column.
  */
 export function groupRowsByTag(rows: readonly string[]): (tag: string) => readonly (readonly string[])[] {
-  const groups = groupBy(rows.map(parseColumns), ([tag]) => tag);
+  const groups = Map.groupBy(rows.map(parseColumns), ([tag]) => tag);
   return (tag) => (groups.get(tag) ?? []).map((columns) => columns.slice(1));
 }

@@ -7,7 +7,6 @@ import {
   type Diagnostic,
   errorAt,
   excerpt,
-  groupBy,
   isSameSet,
   knownStrings,
   type MaybeUnknown,
@@ -120,7 +119,7 @@ export function warnOfIndirectPrivileges(
 ): readonly Diagnostic[] {
   const extra = indirect.filter(({ privilege }) => !desired.includes(privilege));
   if (extra.length === 0) return [];
-  const paths = [...groupBy(extra, ({ source }) => source)].map(
+  const paths = [...Map.groupBy(extra, ({ source }) => source)].map(
     ([source, all]) =>
       `${[...new Set(all.map(({ privilege }) => excerpt(privilege)))].sort().join(", ")} through ${excerpt(source)}`,
   );

@@ -1,6 +1,6 @@
 /** @module Parses TOML 1.1 and writes edits in TOML 1.0 syntax. Dates and times are represented as strings. */
 import type { AST } from "toml-eslint-parser";
-import { EditError, groupBy, isPlainObject, type Plain } from "../../framework/index.ts";
+import { EditError, isPlainObject, type Plain } from "../../framework/index.ts";
 import {
   appendLines,
   type DocumentKeyPath,
@@ -86,7 +86,7 @@ function toPlain(items: readonly TomlNodeWithPath[], depth: number): Plain {
   const own = items.find(({ path }) => path.length === depth)?.node;
   if (own?.type === "TOMLValue") return toScalar(own);
   const below = items.filter(({ path }) => path.length > depth);
-  const members = [...groupBy(below, ({ path }) => String(path[depth]))].map(
+  const members = [...Map.groupBy(below, ({ path }) => String(path[depth]))].map(
     ([name, group]) => [name, toPlain(group, depth + 1)] as const,
   );
   const isArray = own?.type === "TOMLArray" || typeof below[0]?.path[depth] === "number";

@@ -9,7 +9,6 @@
 
 import {
   editedSuffix,
-  groupBy,
   lines,
   linkTargetSeparator,
   raw,
@@ -77,7 +76,7 @@ export const excludeManagedPaths = (
     ? raw("")
     : lines([
         raw(locateLibrary),
-        ...[...groupBy(paths.map(splitPath), ([, directory]) => directory)].map((group) =>
+        ...[...Map.groupBy(paths.map(splitPath), ([, directory]) => directory)].map((group) =>
           excludeInDirectory(group, purpose),
         ),
         ...(followed.length > 0 ? [excludeLinkTargets(followed, purpose)] : []),

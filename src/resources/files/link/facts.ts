@@ -6,7 +6,6 @@
 import {
   definiteValue,
   type FactQuery,
-  groupBy,
   lines,
   type Planned,
   parseFailureCause,
@@ -59,7 +58,7 @@ export type LinkQueryKey = readonly [path: string, target: string];
 const groupByDirectory = (
   links: readonly LinkQueryKey[],
 ): readonly (readonly [directory: string, at: readonly number[]])[] =>
-  [...groupBy(links.keys(), (i) => splitPath(links[i]![0])[0])].map(([directory, at]) => [
+  [...Map.groupBy(links.keys(), (i) => splitPath(links[i]![0])[0])].map(([directory, at]) => [
     directory,
     [...at],
   ]);

@@ -4,7 +4,6 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { groupBy } from "../../../values/group-by.ts";
 import { ResponseError } from "../fact-query.ts";
 import type { Sections } from "../query-output-sections.ts";
 import databaseLibrary from "./database.sh";
@@ -75,7 +74,7 @@ export function parseAccounts(sections: Sections): AccountDatabase {
     members: members.split(",").filter((member) => member !== ""),
   }));
   if (users.size === 0) throw new ResponseError("could not be looked up: /etc/passwd is empty or unreadable");
-  const memberships = groupBy(
+  const memberships = Map.groupBy(
     [...groups.values()].flatMap(({ name, members, isLocal }) =>
       isLocal ? members.map((user) => ({ name, user })) : [],
     ),

@@ -13,7 +13,6 @@ import {
   definiteValue,
   type FactQuery,
   forEachEntry,
-  groupBy,
   lines,
   normalizeSlashes,
   type Planned,
@@ -141,7 +140,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<Arch
     ),
   parse(stdout, subjects) {
     const records = parseRecords(stdout, subjects.length + 1);
-    const differing = groupBy(
+    const differing = Map.groupBy(
       new Set(splitNonEmptyLines(records.at(-1)!.get("differing"))),
       (line) => line.split(" ", 1)[0],
     );

@@ -6,7 +6,6 @@ import { posix } from "node:path";
 import {
   defineSystemQuery,
   findClosestName,
-  groupBy,
   memoizeParser,
   type Planned,
   type Sections,
@@ -90,7 +89,9 @@ const bootFiles = memoizeParser((sections: Sections) => {
 });
 
 const liveValues = memoizeParser((sections: Sections) => {
-  const byPath = groupBy(splitNonEmptyLines(sections.get("live")), (row) => row.slice(0, row.indexOf(":")));
+  const byPath = Map.groupBy(splitNonEmptyLines(sections.get("live")), (row) =>
+    row.slice(0, row.indexOf(":")),
+  );
   return new Map(
     [...byPath].map(([path, rows]) => [
       path,

@@ -1,13 +1,12 @@
 /** @module Test helpers that apply renames to files, as an editor would. */
 import { writeFileSync } from "node:fs";
-import { groupBy } from "../../../../values/group-by.ts";
 import { Workspace } from "../../workspace.ts";
 import { type Declaration, listModuleDeclarations } from "../declarations.ts";
 import type { SourceEdit } from "../moved-edits.ts";
 import { rename } from "../rename.ts";
 
 export function writeEdits(edits: readonly SourceEdit[]): void {
-  for (const [file, inFile] of groupBy(edits, ({ range }) => range.file)) {
+  for (const [file, inFile] of Map.groupBy(edits, ({ range }) => range.file)) {
     let text = "";
     let at = 0;
     for (const edit of [...inFile].sort((a, b) => a.range.start - b.range.start)) {

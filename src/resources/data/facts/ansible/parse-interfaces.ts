@@ -1,6 +1,5 @@
 /** @module Derives Ansible's network facts, such as `default_ipv4` and `eth0`. */
 
-import { groupBy } from "../../../framework/index.ts";
 import { omittedInterfacePattern } from "../shared/omitted-interface-pattern.ts";
 import { isAddress, isName } from "../shared/validate-facts.ts";
 import { type FactLines, type FactValues, type OptionalFacts, omitMissing } from "./fact-lines.ts";
@@ -20,7 +19,7 @@ interface AssignedAddress {
 export function parseInterfaces(getLines: FactLines): OptionalFacts {
   const names = getLines("interface").map((path) => path.replace("/sys/class/net/", ""));
   if (names.length === 0 || !names.every(isName)) return {};
-  const byDevice = groupBy(getLines("assigned").flatMap(parseAddress), ({ device }) => device);
+  const byDevice = Map.groupBy(getLines("assigned").flatMap(parseAddress), ({ device }) => device);
   const links = new Map(getLines("link").map((line) => [line.split("|")[0], line.split("|")]));
   const describe = (device: string) => {
     const [, mac = "", mtu, state] = links.get(device) ?? [];
