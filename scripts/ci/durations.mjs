@@ -18,6 +18,21 @@ export const estimateSeconds = (files) =>
     0,
   );
 
+/** The seconds in which a Vitest process starts, bundles the programs, and opens and removes its labs. */
+const jobOverheadSeconds = 15;
+
+/**
+ * Estimates the seconds that jobs take one after another. A job cannot end before its longest file.
+ * @param {import("./jobs.mjs").Job[]} jobs
+ * @returns {number}
+ */
+export function estimateJobSeconds(jobs) {
+  let seconds = 0;
+  for (const { files } of jobs)
+    seconds += jobOverheadSeconds + Math.max(estimateSeconds(files), ...files.map(getDuration));
+  return seconds;
+}
+
 /**
  * Stores the durations of the files that passed, and drops those of deleted files. A file that ran in several jobs
  * gets the sum.

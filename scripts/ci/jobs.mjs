@@ -35,52 +35,77 @@ const contractFiles = findTestFiles(tiers.lab).filter((file) =>
 );
 
 /**
- * Returns the jobs of a selection. They must run one after another, because integration tests read this machine's
- * facts, and the lab changes its network interfaces and mounts.
- * @param {import("./selection.mjs").Selection} selection
+ * Checks whether a file has tests that an ordinary user skips.
+ * @param {string} file
+ * @returns {boolean}
+ */
+export const hasCasesForRoot = (file) => /getuid|findPostgres/.test(readSource(file));
+
+/**
+ * Returns the jobs that run the given files in full. Jobs must run one after another, because integration tests read this
+ * machine's facts, and the lab changes its network interfaces and mounts.
+ * @param {string[]} files
  * @returns {Job[]}
  */
-export function listJobs({ files, hasFixedSet, hasMatrix }) {
-  const select = (...paths) => files.filter((file) => isIn(file, paths.flat()));
-  const hasCasesForRoot = (file) => /getuid|findPostgres/.test(readSource(file));
-  // Building the image of another profile takes minutes, so such a file only runs in its slice.
-  const needsOtherImage = (file) => readSource(file).includes(".useProfile(");
+export function listJobs(files) {
   const jobs = [
-    { name: "unit", files: select(tiers.unit), asUser: true },
-    { name: "integration", files: select(tiers.integration), asUser: true },
-    { name: "cases for root", files: select(tiers.unit, tiers.integration).filter(hasCasesForRoot) },
-    { name: "engines and lab", files: select(tiers.engines, tiers.lab) },
+    { name: "unit", files: findTestFiles(tiers.unit), asUser: true },
+    { name: "integration", files: findTestFiles(tiers.integration), asUser: true },
     {
-      name: "life cycles",
-      files: hasFixedSet
-        ? contractFiles.filter((file) => !files.includes(file) && !needsOtherImage(file))
-        : [],
-      titlePattern: " contract > conn3x_.* creates the object, reverts drift",
+      name: "cases for root",
+      files: files.filter(
+        (file) => isIn(file, [...tiers.unit, ...tiers.integration]) && hasCasesForRoot(file),
+      ),
     },
-    {
-      name: "OpenTofu 1.11",
-      files: select(oldestTofuFiles),
-      env: { PATH: `${oldestTofu}:${process.env.PATH}` },
-    },
-    {
-      name: "Terraform",
-      files: select(terraformFiles),
-      titlePattern: "terraform",
-      env: { CONN3X_TEST_ENGINE: "" },
-    },
+    { name: "engines and lab", files: findTestFiles([...tiers.engines, ...tiers.lab]) },
+    { name: "OpenTofu 1.11", files: oldestTofuFiles, env: { PATH: `${oldestTofu}:${process.env.PATH}` } },
+    { name: "Terraform", files: terraformFiles, titlePattern: "terraform", env: { CONN3X_TEST_ENGINE: "" } },
     {
       name: "both engines",
-      files: select(findTestFiles(["test/engines/contract"])),
+      files: findTestFiles(["test/engines/contract"]),
       titlePattern: "two engines",
       env: { CONN3X_TEST_ENGINE: "" },
     },
-    ...["debian-13", "uutils", "sudo-rs", "busybox", "unstable"].map((profile) => ({
-      name: `profile ${profile}`,
-      files: hasMatrix ? contractFiles : [],
-      titlePattern: " contract > conn3x_",
-      env: { CONN3X_TEST_PROFILE: profile },
-    })),
-    { name: "virtual machine", files: select(tiers.vm) },
+    { name: "virtual machine", files: findTestFiles(tiers.vm) },
   ];
-  return jobs.filter((job) => job.files.length > 0);
+  return restrictJobs(jobs, files);
+}
+
+/**
+ * Returns the job that runs the main life cycle of each kind on a lab host.
+ * @param {string[]} excluded the files that run in full anyway
+ * @returns {Job}
+ */
+export function createLifeCycleJob(excluded) {
+  // Building the image of another profile takes minutes, so such a file only runs in full.
+  const needsOtherImage = (file) => readSource(file).includes(".useProfile(");
+  return {
+    name: "life cycles",
+    files: contractFiles.filter((file) => !excluded.includes(file) && !needsOtherImage(file)),
+    titlePattern: " contract > conn3x_.* creates the object, reverts drift",
+  };
+}
+
+/**
+ * The jobs that run the contract suite on the additional host profiles.
+ * @type {Job[]}
+ */
+export const matrixJobs = ["debian-13", "uutils", "sudo-rs", "busybox", "unstable"].map((profile) => ({
+  name: `profile ${profile}`,
+  files: contractFiles,
+  titlePattern: " contract > conn3x_",
+  env: { CONN3X_TEST_PROFILE: profile },
+}));
+
+/**
+ * Limits jobs to the given files, and drops the jobs that have none of them.
+ * @param {Job[]} jobs
+ * @param {string[]} files
+ * @returns {Job[]}
+ */
+export function restrictJobs(jobs, files) {
+  const selected = new Set(files);
+  return jobs
+    .map((job) => ({ ...job, files: job.files.filter((file) => selected.has(file)) }))
+    .filter((job) => job.files.length > 0);
 }

@@ -1,46 +1,96 @@
 /** @module The commands that `steps.bash` calls. Each receives the commit ID and the arguments of `.ci/run`. */
+import { addImporters } from "./affected-tests.mjs";
+import { findChangesSince } from "./changes.mjs";
 import { recordDurations } from "./durations.mjs";
-import { listJobs } from "./jobs.mjs";
+import { readMemory } from "./memory.mjs";
+import { orderQueue, runQueue } from "./queue.mjs";
+import { findOutdatedWording, listDiffs } from "./removed-phrases.mjs";
 import { readResults } from "./results.mjs";
-import { runJob } from "./run-job.mjs";
+import { recordUnrunFiles, runJob } from "./run-job.mjs";
 import { parseSelection, usage } from "./selection.mjs";
+import { listStandings } from "./standing.mjs";
+import { formatStatus } from "./status.mjs";
 import { summarize } from "./summary.mjs";
 
 const [command, commit, ...args] = process.argv.slice(2);
-const selection = readSelection();
-const jobs = listJobs(selection);
+const { title, requiredJobs, queuedJobs, budgetSeconds, flags } = readSelection();
 const seed = process.env.CONN3X_TEST_SEED;
-const heading = `Selected: ${selection.title}${seed ? `, with CONN3X_TEST_SEED=${seed}` : ""}`;
-const print = (lines) => process.stdout.write(`${lines.join("\n")}\n`);
+const heading = `Selected: ${title}${seed ? `, with CONN3X_TEST_SEED=${seed}` : ""}`;
 
 const commands = {
   describe() {
-    const files = jobs.flatMap((job) => job.files.map((file) => `${file} (${job.name})`));
-    print(selection.help ? [usage] : [...(selection.list ? files : []), heading]);
+    if (flags.help) print([usage]);
+    else if (flags.status) report(formatStatus(readStandings([...requiredJobs, ...queuedJobs])));
+    else if (flags.list) print([...listSelectedFiles(), heading]);
+    else print([heading]);
+  },
+  snapshot() {
+    print([flags.snapshot ?? ""]);
   },
   "includes-fixed-set"() {
-    process.exitCode = selection.hasFixedSet ? 0 : 1;
+    process.exitCode = flags.fixed ? 0 : 1;
   },
   run() {
-    // In the fixed set, the README's command has already run the unit tests.
-    for (const job of jobs) if (!(selection.hasFixedSet && job.name === "unit")) runJob(job);
+    for (const job of requiredJobs) {
+      const wasRunByReadme = flags.fixed && job.name === "unit";
+      if (wasRunByReadme) recordUnrunFiles(job, readResults());
+      else runJob(job);
+    }
+    const deadline = Number(process.env.CONN3X_TEST_START) + budgetSeconds;
+    runQueue(readQueue(), queuedJobs, { getSecondsLeft: () => deadline - Date.now() / 1000, runJob });
   },
   summarize() {
     const results = readResults();
-    const ranInFull = (result) => jobs.some((job) => job.name === result.job && !job.titlePattern);
-    if (selection.record) recordDurations(results.filter(ranInFull));
-    const { lines, isSuccess } = summarize(jobs, results);
-    print([heading, ...lines]);
-    process.exitCode = isSuccess ? 0 : 1;
+    const fullJobs = [...requiredJobs, ...queuedJobs].filter((job) => job.titlePattern === undefined);
+    if (flags.record)
+      recordDurations(results.filter((result) => fullJobs.some(({ name }) => name === result.job)));
+    print([heading]);
+    report(summarize(results));
   },
 };
 commands[command]();
 
+/** @returns {import("./selection.mjs").Selection} */
 function readSelection() {
   try {
-    return parseSelection(args, commit);
+    return parseSelection(args);
   } catch (error) {
     process.stderr.write(`${error.message.replace(/ To specify a positional.*/, "")}\n\n${usage}`);
     process.exit(2);
   }
+}
+
+/**
+ * @param {import("./jobs.mjs").Job[]} jobs
+ * @returns {import("./standing.mjs").Standing[]}
+ */
+function readStandings(jobs) {
+  // A file without a result has no commit to compare with, so a fixed number of commits is searched.
+  const reworded = addImporters(findOutdatedWording(listDiffs("--max-count=50")));
+  return listStandings(jobs, {
+    memory: readMemory(process.env.CONN3X_TEST_MEMORY),
+    findChangesSince,
+    expectsOldWording: (file) => reworded.has(file),
+  });
+}
+
+/** @returns {string[][]} */
+function readQueue() {
+  return orderQueue(readStandings(queuedJobs), commit);
+}
+
+/** @returns {Set<string>} */
+function listSelectedFiles() {
+  return new Set([...requiredJobs.flatMap((job) => job.files), ...readQueue().flat()]);
+}
+
+/** @param {string[]} lines */
+function print(lines) {
+  process.stdout.write(`${lines.join("\n")}\n`);
+}
+
+/** @param {{ lines: string[], isSuccess: boolean }} outcome */
+function report({ lines, isSuccess }) {
+  print(lines);
+  process.exitCode = isSuccess ? 0 : 1;
 }

@@ -14,10 +14,35 @@ import { appendFileSync, readFileSync } from "node:fs";
  * @property {string[]} failures one line for each failed test or hook
  */
 
-/** @returns {FileResult[]} the results in the order in which the files ended */
-export function readResults() {
-  const lines = readFileSync(process.env.CONN3X_TEST_RESULTS, "utf8").split("\n");
+/**
+ * @param {string} [path] the result file. The default is that of the current run.
+ * @returns {FileResult[]} the results in the order in which the files ended
+ */
+export function readResults(path = process.env.CONN3X_TEST_RESULTS) {
+  const lines = readFileSync(path, "utf8").split("\n");
   return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
+}
+
+/**
+ * Names a file and the job that runs it.
+ * @param {{ job: string, file: string }} result
+ * @returns {string}
+ */
+export const getLabel = ({ job, file }) => `${file} (${job})`;
+
+/**
+ * Returns the attempt that counts for each file and job, with the failures that a retry has overcome.
+ * @param {FileResult[]} results the results of one run
+ * @returns {(FileResult & { retriedFailures: string[] })[]}
+ */
+export function combineAttempts(results) {
+  return Array.from(Map.groupBy(results, getLabel).values(), (attempts) => {
+    const [first] = attempts;
+    const last = attempts.at(-1);
+    const skipsFailedTest = last.failures.length === 0 && last.skipped > first.skipped;
+    const result = skipsFailedTest ? first : last;
+    return { ...result, retriedFailures: result.failures.length === 0 ? first.failures : [] };
+  });
 }
 
 /** A Vitest reporter that appends to the file `CONN3X_TEST_RESULTS`, under the job name `CONN3X_TEST_JOB`. */
@@ -48,13 +73,18 @@ export default class ResultReporter {
   /** Records unhandled errors. They belong to no file, so a retry does not replace them. */
   onTestRunEnd(_modules, errors) {
     const failures = errors.map((error) => formatFailure({}, [error]));
-    if (failures.length > 0) recordJobFailures(process.env.CONN3X_TEST_JOB, failures);
+    if (failures.length > 0) recordFailures(process.env.CONN3X_TEST_JOB, "Vitest", failures);
   }
 }
 
-/** Records failures that belong to no test file. */
-export function recordJobFailures(job, failures) {
-  appendResult({ job, file: "Vitest", seconds: 0, passed: 0, skipped: 0, failures });
+/**
+ * Records failures that Vitest has reported for no test file.
+ * @param {string} job
+ * @param {string} file the path of a test file, or "Vitest"
+ * @param {string[]} failures
+ */
+export function recordFailures(job, file, failures) {
+  appendResult({ job, file, seconds: 0, passed: 0, skipped: 0, failures });
 }
 
 function appendResult(result) {

@@ -1,6 +1,7 @@
 /** @module Runs the Vitest process of a job, and repeats its failed files. */
 import { spawnSync } from "node:child_process";
-import { readResults, recordJobFailures } from "./results.mjs";
+import { hasCasesForRoot } from "./jobs.mjs";
+import { readResults, recordFailures } from "./results.mjs";
 
 /** More failed files than this are not caused by chance, and repeating them would only delay the result. */
 const maxRetriedFiles = 5;
@@ -17,7 +18,8 @@ export function runJob(job) {
 }
 
 /** Runs Vitest once, and returns the files that failed. */
-function runVitest({ name, files, asUser, titlePattern, env }, heading) {
+function runVitest(job, heading) {
+  const { name, files, asUser, titlePattern, env } = job;
   process.stdout.write(`\n== ${heading}\n`);
   const [program, ...args] = [
     ...(asUser ? ["scripts/ci/as-user.sh"] : []),
@@ -36,10 +38,27 @@ function runVitest({ name, files, asUser, titlePattern, env }, heading) {
       ...env,
     },
   });
+  recordUnrunFiles(job, readResults().slice(earlier));
   const failed = readResults()
     .slice(earlier)
     .filter(({ failures }) => failures.length > 0);
   if (status !== 0 && failed.length === 0)
-    recordJobFailures(name, [`ended with ${error ?? signal ?? `exit status ${status}`}`]);
+    recordFailures(name, "Vitest", [`ended with ${error ?? signal ?? `exit status ${status}`}`]);
   return failed.map(({ file }) => file);
+}
+
+/**
+ * Records a failure for each file of a job in which no test has run.
+ * @param {import("./jobs.mjs").Job} job
+ * @param {import("./results.mjs").FileResult[]} results the results of the job's Vitest process
+ */
+export function recordUnrunFiles({ name, files, asUser }, results) {
+  const resultsByFile = new Map(results.map((result) => [result.file, result]));
+  for (const file of files) {
+    const result = resultsByFile.get(file);
+    const isLeftToRoot = asUser && hasCasesForRoot(file);
+    if (result === undefined) recordFailures(name, file, ["The file has no result."]);
+    else if (result.passed + result.failures.length === 0 && !isLeftToRoot)
+      recordFailures(name, file, ["The file skipped all of its tests."]);
+  }
 }

@@ -1,94 +1,133 @@
 /** @module Converts the arguments of `.ci/run` to a selection of tests. */
 import { relative } from "node:path";
 import { parseArgs } from "node:util";
-import { addImporters } from "./affected-tests.mjs";
 import { fixedSet } from "./fixed-set.mjs";
-import { findOutdatedWording, listDiffs } from "./removed-phrases.mjs";
-import { listSlices } from "./slices.mjs";
+import { createLifeCycleJob, listJobs, matrixJobs, restrictJobs } from "./jobs.mjs";
+import { selectShard } from "./shards.mjs";
 import { findTestFiles, isIn, outsideGate, root, testFiles, tiers, unstableFolder } from "./test-files.mjs";
 
 export const usage = `Usage: .ci/run [OPTION]… [FILE OR FOLDER]…
 
-Without a selection, runs the gate: the fixed set, the slice of the current commit, and --reworded.
-Selections can be combined.
+Without a selection, runs the gate, which is --fixed --stale --budget 25. Selections can be combined.
 
-  --fixed     Select the checks and the fixed set.
-  --slice N   Select slice N. N-M selects a range, and N- continues to the last slice.
-  --reworded  Select the tests that expect a phrase which the last 50 commits have removed from the product.
-  --matrix    Select the contract suite on the additional host profiles, and the other tests on Debian unstable.
-  --vm        Select the tests on the virtual machine.
-  --all       Select all of the above.
-  --list      Print the selected files instead of running them.
-  --record    Update test/durations.json after the run.
+  --fixed            Select the checks and the fixed set.
+  --stale            Select the files that have not passed at this commit: red, then affected, then the stalest.
+  --matrix           The same for the additional host profiles, and for the tests on Debian unstable.
+  --vm               The same for the virtual machine.
+  --all              Select all of the above.
+  --budget MINUTES   Start no file of --stale, --matrix or --vm that would end later than this.
+  --shard N/COUNT    Run only this share of the files of --stale, --matrix and --vm.
+  --snapshot COMMIT  Test a copy of the commit at low priority, instead of the work tree.
+  --record           Update test/durations.json after the run.
+  --list             Print the selected files in their order, instead of running them.
+  --status           Report what is red, flaky or stale. Without a selection, this covers all tests.
 
 Paths are relative to the repository. CONN3X_TEST_SEED sets the seed of the random tests.
 `;
 
+const options = /** @type {const} */ ({
+  fixed: { type: "boolean" },
+  stale: { type: "boolean" },
+  matrix: { type: "boolean" },
+  vm: { type: "boolean" },
+  all: { type: "boolean" },
+  budget: { type: "string" },
+  shard: { type: "string" },
+  snapshot: { type: "string" },
+  record: { type: "boolean" },
+  list: { type: "boolean" },
+  status: { type: "boolean" },
+  help: { type: "boolean" },
+});
+
+const gate = { fixed: true, stale: true, budget: "25" };
+const everything = { fixed: true, stale: true, matrix: true, vm: true };
+
 /**
  * @typedef {object} Selection
  * @property {string} title names the selected parts
- * @property {string[]} files the files that run in full
- * @property {boolean} hasFixedSet
- * @property {boolean} hasMatrix
+ * @property {import("./jobs.mjs").Job[]} requiredJobs the jobs that run whatever their last results were
+ * @property {import("./jobs.mjs").Job[]} queuedJobs the jobs whose files run by urgency, unless they have passed at this commit
+ * @property {number} budgetSeconds the time from the start of the run within which the queued files must end
+ * @property {{ fixed?: boolean, snapshot?: string, record?: boolean, list?: boolean, status?: boolean, help?: boolean }} flags
  */
 
 /**
  * @param {string[]} args
- * @param {string} commit the commit ID, which selects the gate's slice
- * @returns {Selection & { help?: boolean, list?: boolean, record?: boolean }}
- * @throws Error for an unknown option, slice or path
+ * @returns {Selection}
+ * @throws Error for an unknown option or path, or an invalid value
  */
-export function parseSelection(args, commit) {
-  const flags = ["fixed", "reworded", "matrix", "vm", "all", "list", "record", "help"].map((name) => [
-    name,
-    { type: "boolean" },
-  ]);
-  const options = { ...Object.fromEntries(flags), slice: { type: "string", multiple: true } };
+export function parseSelection(args) {
   const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-  const { help, list, record, ...given } = values;
   const paths = positionals.map((path) => relative(root, path));
-  const slices = listSlices();
-  const gate = {
-    fixed: true,
-    reworded: true,
-    slice: [`${(Number.parseInt(commit.slice(0, 8), 16) % slices.length) + 1}`],
-  };
-  const everything = { fixed: true, slice: ["1-"], matrix: true, vm: true };
-  const isGate = Object.keys(given).length + paths.length === 0;
-  const {
-    fixed = false,
-    slice = [],
-    reworded,
-    matrix = false,
-    vm,
-  } = isGate ? gate : given.all ? everything : given;
-  const parts = [
-    fixed && ["the fixed set", fixedSet],
-    ...slice.map((range) => selectSlices(slices, range)),
-    reworded && ["the tests of reworded messages", selectReworded()],
-    matrix && ["the host matrix", findTestFiles([unstableFolder])],
-    vm && ["the virtual machine", findTestFiles(tiers.vm)],
-    ...paths.map((path) => [path, findTestFiles([path])]),
-  ].filter(Boolean);
-  const title = parts.map(([name]) => name).join(", ");
-  const files = [...new Set(parts.flatMap(([, selected]) => selected))];
-  return { title, files, hasFixedSet: fixed, hasMatrix: matrix, help, list, record };
+  const flags = { ...chooseDefaults(values, paths), ...values };
+  if (flags.snapshot !== undefined && flags.record)
+    throw new Error(
+      "Invalid options. --record writes to the tested tree, so it cannot be used with --snapshot.",
+    );
+
+  const required = [...(flags.fixed ? fixedSet : []), ...findTestFiles(paths)];
+  const requiredJobs = listJobs(required);
+  if (flags.fixed) requiredJobs.push(createLifeCycleJob(required));
+
+  let queuedJobs = listQueuedJobs(flags, required);
+  if (flags.shard !== undefined) {
+    const files = new Set(queuedJobs.flatMap((job) => job.files));
+    queuedJobs = restrictJobs(queuedJobs, selectShard([...files], flags.shard));
+  }
+  const budgetSeconds = parseBudget(flags.budget);
+  return { title: formatTitle(flags, paths), requiredJobs, queuedJobs, budgetSeconds, flags };
 }
 
-let rewordedCode;
-
-/** A fixed number of commits is searched, because the gate does not know which of them it has already tested. */
-function selectReworded() {
-  rewordedCode ??= addImporters(findOutdatedWording(listDiffs("--max-count=50")));
-  return testFiles.filter((file) => rewordedCode.has(file) && !isIn(file, outsideGate));
+/**
+ * @param {Record<string, string | boolean>} values the given options
+ * @param {string[]} paths
+ * @returns {Record<string, string | boolean>}
+ */
+function chooseDefaults(values, paths) {
+  if (values.all) return everything;
+  const hasSelection = paths.length > 0 || Object.keys(everything).some((name) => values[name]);
+  if (hasSelection) return {};
+  return values.status ? everything : gate;
 }
 
-/** Returns the title and the files of a range of slices. */
-function selectSlices(slices, range) {
-  const [, start, end = start] = /^(\d+)(?:-(\d*))?$/.exec(range) ?? [];
-  const [first, last] = [Number(start), Number(end || slices.length)];
-  if (!(first >= 1 && first <= last && last <= slices.length))
-    throw new Error(`Invalid slice "${range}". This commit has the slices 1 to ${slices.length}.`);
-  const name = first === last ? `slice ${first}` : `slices ${first} to ${last}`;
-  return [`${name} of ${slices.length}`, slices.slice(first - 1, last).flat()];
+/**
+ * @param {{ stale?: boolean, matrix?: boolean, vm?: boolean }} flags
+ * @param {string[]} required the files that run anyway
+ * @returns {import("./jobs.mjs").Job[]}
+ */
+function listQueuedJobs({ stale, matrix, vm }, required) {
+  const files = [];
+  if (stale) files.push(...testFiles.filter((file) => !isIn(file, outsideGate)));
+  if (matrix) files.push(...findTestFiles([unstableFolder]));
+  if (vm) files.push(...findTestFiles(tiers.vm));
+  const jobs = listJobs(files.filter((file) => !required.includes(file)));
+  return matrix ? [...jobs, ...matrixJobs] : jobs;
+}
+
+/**
+ * @param {string | undefined} minutes
+ * @returns {number} seconds
+ */
+function parseBudget(minutes) {
+  if (minutes === undefined) return Infinity;
+  if (!/^\d+$/.test(minutes)) throw new Error(`Invalid budget "${minutes}". Use a whole number of minutes.`);
+  return Number(minutes) * 60;
+}
+
+/**
+ * @param {Record<string, string | boolean>} flags
+ * @param {string[]} paths
+ * @returns {string}
+ */
+function formatTitle({ fixed, stale, matrix, vm, budget, shard }, paths) {
+  const parts = [];
+  if (fixed) parts.push("the fixed set");
+  parts.push(...paths);
+  if (stale) parts.push("the stale files");
+  if (matrix) parts.push("the host matrix");
+  if (vm) parts.push("the virtual machine");
+  if (shard !== undefined) parts.push(`shard ${shard}`);
+  if (budget !== undefined) parts.push(`within ${budget} minutes`);
+  return parts.join(", ");
 }

@@ -3,23 +3,42 @@
 commit=$(git rev-parse HEAD) || exit
 selection=("$commit" "$@")
 ci() { node scripts/ci/main.mjs "$1" "${selection[@]}"; }
+export CONN3X_TEST_MEMORY=${CONN3X_TEST_MEMORY:-/var/cache/conn3x-ci/results} CONN3X_TEST_START=$EPOCHSECONDS
 
-# Invalid arguments, --help and --list end the run before it installs anything.
+# Invalid arguments, --help, --list and --status end the run before it installs anything.
 ci describe || exit
-case " $* " in *" --help "* | *" --list "*) exit ;; esac
+case " $* " in *" --help "* | *" --list "* | *" --status "*) exit ;; esac
 [ "$EUID" -eq 0 ] || { echo ".ci/run installs programs and starts lab hosts, so it must run as root." >&2 && exit 1; }
-# All runs on a machine share the ordinary user's checkout.
-exec {lock}>/run/conn3x-ci.lock
-flock --nonblock "$lock" || { echo "Another .ci/run is in progress on this machine. Wait until it has ended." >&2 && exit 1; }
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 chmod 755 "$scratch"
+
+snapshot=$(ci snapshot)
+if [ -n "$snapshot" ] && [ -z "${CONN3X_TEST_IN_SNAPSHOT-}" ]; then
+  snapshot=$(git rev-parse --verify "$snapshot^{commit}") && git clone -q --no-checkout . "$scratch/snapshot" &&
+    git -C "$scratch/snapshot" checkout -q "$snapshot" && CONN3X_TEST_IN_SNAPSHOT=1 nice "$scratch/snapshot/.ci/run" "$@"
+  exit
+fi
+
+# All runs on a machine share the ordinary user's checkout.
+exec {lock}>/run/conn3x-ci.lock
+flock --nonblock "$lock" || { echo "Another .ci/run or a benchmark is in progress on this machine. Stop it, or wait until it has ended." >&2 && exit 1; }
+
+if [ -z "$(git status --porcelain)" ]; then
+  CONN3X_TEST_RESULTS=$CONN3X_TEST_MEMORY/$EPOCHSECONDS-$commit
+  install -d "$CONN3X_TEST_MEMORY"
+  find "$CONN3X_TEST_MEMORY" -maxdepth 1 -type f -name '[0-9]*-*' -mtime +60 -delete
+else
+  echo "The work tree has uncommitted changes, so the results of this run will not be remembered."
+  CONN3X_TEST_RESULTS=$scratch/results
+fi
+: >"$CONN3X_TEST_RESULTS"
+
 cache=${CONN3X_CACHE:-$HOME/.cache/conn3x}
 PATH=$PATH:$cache/actionlint/bin:$cache/mdbook/bin
 # With CI=true, a missing program fails its tests instead of skipping them.
-export CI=true CONN3X_TEST_RESULTS=$scratch/results CONN3X_TEST_BUNDLES=$scratch/bundles
-: >"$CONN3X_TEST_RESULTS"
+export CI=true CONN3X_TEST_RESULTS CONN3X_TEST_BUNDLES=$scratch/bundles
 machine_path=$PATH
 PATH=/opt/conn3x-ci/bin:$PATH
 user=conn3x-ci
@@ -40,7 +59,7 @@ require() { step "$@" || finish; }
 
 includes_fixed_set() { ci includes-fixed-set; }
 
-run_selected_tests() { scripts/ci/offline.sh node scripts/ci/main.mjs run "${selection[@]}" {lock}>&-; }
+run_selected_tests() { scripts/ci/offline.sh node scripts/ci/main.mjs run "${selection[@]}"; }
 
 finish() {
   printf '\n== summary (at %d:%02d)\n' $((SECONDS / 60)) $((SECONDS % 60))

@@ -1,9 +1,8 @@
 /** @module `npm run test:changed` runs the tests that the changes since a commit are most likely to break. */
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
-import { findAffectedTests } from "./affected-tests.mjs";
+import { findChangesSince, findMergeBase } from "./changes.mjs";
 import { estimateSeconds } from "./durations.mjs";
-import { findOutdatedWording, listDiffs } from "./removed-phrases.mjs";
 import { isIn, tiers } from "./test-files.mjs";
 
 const usage = "Usage: npm run test:changed -- [--since COMMIT] [--list]";
@@ -12,11 +11,9 @@ if (help) {
   process.stdout.write(`${usage}\n`);
   process.exit();
 }
-const files = findAffectedTests([
-  ...listPaths("diff", "--name-only", "--no-renames", "--merge-base", since, "--"),
-  ...listPaths("ls-files", "--others", "--exclude-standard"),
-  ...findOutdatedWording(listDiffs(`${since}..`)),
-]);
+const base = findMergeBase(since);
+if (base === undefined) exitWithUsage(`"${since}" is not a commit that shares its history with this branch.`);
+const files = [...findChangesSince(base).affected];
 const minutes = Math.ceil(estimateSeconds(files) / 60);
 process.stdout.write(files.map((file) => `${file}\n`).join(""));
 process.stdout.write(`Test files for the changes since ${since}: ${files.length} (about ${minutes} min)\n`);
@@ -39,12 +36,6 @@ function readOptions() {
   } catch (error) {
     exitWithUsage(error.message);
   }
-}
-
-function listPaths(command, ...args) {
-  const { status, stdout, stderr } = spawnSync("git", [command, "-z", ...args], { encoding: "utf8" });
-  if (status !== 0) exitWithUsage(`Failed to list the changes since ${since}: ${stderr?.trim()}`);
-  return stdout.split("\0").filter((path) => path !== "");
 }
 
 function exitWithUsage(problem) {

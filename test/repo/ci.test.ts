@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { parse } from "yaml";
 import { findAffectedTests } from "../../scripts/ci/affected-tests.mjs";
-import { listJobs } from "../../scripts/ci/jobs.mjs";
 import { findOutdatedWording } from "../../scripts/ci/removed-phrases.mjs";
 import { readResults } from "../../scripts/ci/results.mjs";
+import { recordUnrunFiles } from "../../scripts/ci/run-job.mjs";
 import { parseSelection } from "../../scripts/ci/selection.mjs";
-import { listSlices } from "../../scripts/ci/slices.mjs";
 import { summarize } from "../../scripts/ci/summary.mjs";
 import {
   findTestFiles,
@@ -22,14 +22,14 @@ import {
 } from "../../scripts/ci/test-files.mjs";
 import { testsByFolder } from "../../scripts/ci/tests-by-folder.mjs";
 
-const select = (...args: string[]) => parseSelection(args, "00000000");
+const select = (...args: string[]) => parseSelection(args);
+const listQueued = (...args: string[]) => new Set(select(...args).queuedJobs.flatMap((job) => job.files));
 
 describe("the selection", () => {
-  const numbers = listSlices().map((_, i) => i + 1);
-
-  test("puts each file into exactly one part", () => {
-    const parts = ["--fixed", "--matrix", "--vm", ...numbers.map((number) => `--slice=${number}`)];
-    expect(parts.flatMap((part) => select(part).files).sort()).toEqual(testFiles);
+  test("puts each queued file into exactly one shard", () => {
+    const shards = [1, 2, 3].map((number) => [...listQueued("--stale", `--shard=${number}/3`)]);
+    expect(shards.flat().sort()).toEqual([...listQueued("--stale")].sort());
+    expect(Math.min(...shards.map((files) => files.length))).toBeGreaterThan(100);
   });
 
   test("never builds the image of Debian unstable in the gate", () => {
@@ -37,16 +37,31 @@ describe("the selection", () => {
     expect(files.filter((file) => !isIn(file, [unstableFolder]))).toEqual([]);
   });
 
+  /** Lists the files that run in full, and the profiles of the matrix. */
+  function listCovered(...selections: string[][]) {
+    const jobs = selections
+      .map((args) => select(...args))
+      .flatMap((one) => [...one.requiredJobs, ...one.queuedJobs]);
+    const complete = jobs.filter((job) => job.titlePattern === undefined);
+    return {
+      files: new Set(complete.flatMap((job) => job.files)),
+      pairs: new Set(jobs.flatMap((job) => job.files.map((file) => `${job.name}: ${file}`))),
+    };
+  }
+
   test("runs every file in full with --all", () => {
-    const complete = listJobs(select("--all")).filter((job) => job.titlePattern === undefined);
-    expect(new Set(complete.flatMap((job) => job.files))).toEqual(new Set(testFiles));
+    expect(listCovered(["--all"]).files).toEqual(new Set(testFiles));
   });
 
-  test("adds the slice of the commit ID to the fixed set", () => {
-    for (const number of numbers)
-      expect(parseSelection([], (number - 1).toString(16).padStart(8, "0"))).toEqual(
-        select("--fixed", `--slice=${number}`, "--reworded"),
-      );
+  test("runs everything in the hosted workflow", () => {
+    const { selection } = parse(readSource(".github/workflows/ci.yml")).jobs.test.strategy.matrix;
+    expect(listCovered(...selection.map((text: string) => text.split(" ")))).toEqual(listCovered(["--all"]));
+  });
+
+  test("gives the time that the fixed set leaves to the other files", () => {
+    expect(select()).toEqual(select("--fixed", "--stale", "--budget=25"));
+    expect(listQueued().has("test/e2e/drift.test.ts")).toBe(true);
+    expect(listQueued().has("test/contract/wire.test.ts")).toBe(false);
   });
 
   test.each([
@@ -58,32 +73,30 @@ describe("the selection", () => {
     expect(findOutdatedWording([diff])).toEqual(isSelected ? ["test/repo/ci.test.ts"] : []);
   });
 
-  test.each(["--slice=0", "--slice=999", "--slice=3-2", "--slice=x", "--slice=", "--al", "test/missing"])(
+  test.each(["--shard=0/2", "--shard=3/2", "--shard=1", "--budget=1h", "--budget=", "--al", "test/missing"])(
     "rejects %s",
-    (argument) => expect(() => select(argument)).toThrow(/^(Invalid slice|Unknown option|No test file)/),
+    (argument) =>
+      expect(() => select(argument)).toThrow(/^(Invalid (shard|budget)|Unknown option|No test file)/),
   );
 });
 
 describe("the summary", () => {
-  const jobs = [{ name: "lab", files: ["a"] }];
   const passed = { job: "lab", file: "a", seconds: 1, passed: 2, skipped: 1, failures: [] };
   const failed = { ...passed, passed: 1, failures: ["b: wrong"] };
 
   test("names a test that passed only on a retry, and counts it once", () => {
-    expect(summarize(jobs, [failed, passed])).toEqual({
+    expect(summarize([failed, passed])).toEqual({
       isSuccess: true,
-      lines: ["RETRIED a (lab): b: wrong", "1 skipped, 1 passed only on a retry", "2 passed, 0 failed"],
+      lines: ["FLAKY a (lab): b: wrong", "1 skipped, 1 passed only on a retry", "2 passed, 0 failed"],
     });
   });
 
   test.each([
     ["a file fails twice", [failed, failed]],
     ["a retry skips the failed test", [failed, { ...passed, passed: 1, skipped: 2 }]],
-    ["a file has no result", []],
-    ["a file ran only in another job", [{ ...passed, job: "unit" }]],
     ["a step fails", [passed, { ...failed, job: "step" }]],
   ])("fails if %s", (_, results) => {
-    const { isSuccess, lines } = summarize(jobs, results);
+    const { isSuccess, lines } = summarize(results);
     expect([isSuccess, lines.at(-1)]).toEqual([false, expect.stringMatching(/^\d+ passed, 1 failed$/)]);
   });
 
@@ -106,9 +119,9 @@ describe("the summary", () => {
     const reporter = `--reporter=${join(root, "scripts/ci/results.mjs")}`;
     spawnSync(join(root, "node_modules/.bin/vitest"), ["run", "--globals", reporter], { cwd });
 
-    const { lines } = summarize([{ name: "lab", files: Object.keys(files) }], readResults());
-    const reported = lines.flatMap((line) => /^(?:FAILED|NOT RUN) (\S+)/.exec(line)?.[1] ?? []);
-    expect(new Set(reported)).toEqual(new Set([...Object.keys(broken), "Vitest"]));
+    recordUnrunFiles({ name: "lab", files: [...Object.keys(files), "missing.test.js"] }, readResults());
+    const reported = summarize(readResults()).lines.flatMap((line) => /^FAILED (\S+)/.exec(line)?.[1] ?? []);
+    expect(new Set(reported)).toEqual(new Set([...Object.keys(broken), "missing.test.js", "Vitest"]));
   });
 });
 

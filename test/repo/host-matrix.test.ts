@@ -2,7 +2,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { listJobs } from "../../scripts/ci/jobs.mjs";
 import { parseSelection } from "../../scripts/ci/selection.mjs";
 import { unsupportedKinds } from "../contract/host-matrix.ts";
 import { contracts } from "../contract/kinds.ts";
@@ -39,8 +38,6 @@ test("the page names the kinds that only run on the virtual machine", () => {
 });
 
 test(".ci/run --all runs the contract suite on every additional profile", () => {
-  const listed = listJobs(parseSelection(["--all"], "0")).flatMap(
-    ({ env }) => env?.CONN3X_TEST_PROFILE ?? [],
-  );
+  const listed = parseSelection(["--all"]).queuedJobs.flatMap(({ env }) => env?.CONN3X_TEST_PROFILE ?? []);
   expect([defaultProfile, ...listed]).toEqual(programProfiles);
 });
