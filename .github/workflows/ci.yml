@@ -1,4 +1,4 @@
-# Provides a Debian system for .ci/run, which defines all checks and tests, and repeats the README's commands on macOS.
+# Runs all checks and tests of .ci/run in parallel Debian systems, and repeats the README's commands on macOS.
 name: CI
 
 on:
@@ -8,9 +8,6 @@ on:
   workflow_dispatch:
   workflow_call:
     inputs:
-      selection:
-        description: An option of .ci/run
-        type: string
       seed:
         description: The seed of the random tests
         type: string
@@ -25,10 +22,25 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.selection && 360 || 75 }}
+    timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        selection:
+          - --fixed
+          - --stale --shard 1/6
+          - --stale --shard 2/6
+          - --stale --shard 3/6
+          - --stale --shard 4/6
+          - --stale --shard 5/6
+          - --stale --shard 6/6
+          - --matrix --shard 1/2
+          - --matrix --shard 2/2
+          - --vm
+    name: ${{ matrix.selection }}
     container:
       # Debian 12 with Git and the oldest supported major version of Node.js, on which the README's commands run.
-      image: node:20-bookworm
+      image: node:26-bookworm
       # The lab boots systemd-nspawn hosts, which need mounts, a network bridge and their own control groups.
       # --init reaps orphaned processes, so that tests can see that they have ended.
       options: --privileged --cgroupns=host --init --tmpfs /run:exec,dev,suid,mode=755 --shm-size=1g
@@ -40,8 +52,6 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-          # The gate searches the last 50 commits for reworded messages.
-          fetch-depth: 51
 
       - name: Prepare the container
         run: |
@@ -73,7 +83,7 @@ jobs:
       - name: Run the checks and tests
         env:
           CONN3X_TEST_SEED: ${{ inputs.seed }}
-        run: .ci/run ${{ inputs.selection }}
+        run: .ci/run ${{ matrix.selection }}
 
   macos:
     runs-on: macos-15

@@ -13,5 +13,4 @@ jobs:
   all:
     uses: ./.github/workflows/ci.yml
     with:
-      selection: --all
       seed: ${{ github.run_number }}

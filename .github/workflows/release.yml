@@ -1,4 +1,4 @@
-# Runs the gate, builds the release, tests it on every platform, and creates a draft release for a tag. See docs/dev/release.md.
+# Runs all tests, builds the release, tests it on every platform, and creates a draft release for a tag. See docs/dev/release.md.
 name: Release
 
 on:
