@@ -53,7 +53,7 @@ export async function recordPackages(action) {
   const packages = new Map();
   for (const file of [...files].sort()) {
     const [directory] = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? [];
-    if (directory !== undefined) packages.set(directory, [...(packages.get(directory) ?? []), file]);
+    if (directory !== undefined) packages.getOrInsert(directory, []).push(file);
   }
   return mergePackages([...packages].map(([directory, sources]) => readPackage(directory, sources)));
 }

@@ -15,7 +15,7 @@ const isReference = (node) =>
 /** Returns the edges from each top-level name, written as `PATH#NAME`, to the names that it uses or stands for. */
 function buildReferences(sources) {
   const references = new Map();
-  const add = (from, to) => references.set(from, (references.get(from) ?? new Set()).add(to));
+  const add = (from, to) => references.getOrInsertComputed(from, () => new Set()).add(to);
   for (const { path, nodes } of sources) {
     const origin = ({ source }) => join(dirname(path), source.value);
     for (const node of nodes) {

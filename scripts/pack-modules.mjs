@@ -118,8 +118,8 @@ function deferImports(code, esmIds) {
     })
     .replace(/\b(import_\w+)\.([\w$]+)/g, (read, name, member) => {
       if (!loads.has(name)) return read;
-      if (!variables.has(read)) variables.set(read, `$${variables.size}`);
-      return `(${variables.get(read)} ??= ${loads.get(name).loader}().${member})`;
+      const variable = variables.getOrInsert(read, `$${variables.size}`);
+      return `(${variable} ??= ${loads.get(name).loader}().${member})`;
     })
     // esbuild's helpers would define each export twice, which takes long for an index file.
     .replace(

@@ -13,8 +13,7 @@ export function createSettingsCheck(): PlanCheck {
   return ({ type, changesHost, ignoresErrors, sequence, config, ssh }) => {
     const shared = findSharedRun(type, config);
     if (shared !== undefined) {
-      const run = runs.get(shared.run) ?? { hosts: new Set(), isNeeded: false };
-      runs.set(shared.run, run);
+      const run = runs.getOrInsertComputed(shared.run, () => ({ hosts: new Set(), isNeeded: false }));
       run.isNeeded ||= changesHost;
       if (run.hosts.add(shared.host ?? getHostIdentity(ssh)).size > 1 && run.isNeeded)
         return separateRunsError("OpenTofu and Terraform apply each host separately", "without -engine");
@@ -24,8 +23,8 @@ export function createSettingsCheck(): PlanCheck {
       return refuse("ignore_errors", "OpenTofu and Terraform skip all later steps if this step fails");
     if (sequence === undefined) return undefined;
     const key = `${sequence} ${getHostIdentity(ssh)}`;
-    if (!first.has(key)) first.set(key, valueKey(config));
-    return first.get(key) === valueKey(config)
+    const configKey = valueKey(config);
+    return first.getOrInsert(key, configKey) === configKey
       ? undefined
       : refuse(
           "sequential",

@@ -74,12 +74,10 @@ function createChangedAttributeFinder(
   const indexes = new Map<string, PlannedObjectIndex<SavedChange>>();
   const findSaved = (final: Value, names: readonly string[]): readonly SavedChange[] => {
     const key = names.join();
-    if (!indexes.has(key))
-      indexes.set(
-        key,
-        indexPlannedObjects(changes, ({ planned }) => planned, [...identity, ...names]),
-      );
-    return indexes.get(key)!(final);
+    const index = indexes.getOrInsertComputed(key, () =>
+      indexPlannedObjects(changes, ({ planned }) => planned, [...identity, ...names]),
+    );
+    return index(final);
   };
   const isSaved = (final: Value, names: readonly string[]): boolean => findSaved(final, names).length > 0;
   return (prior, final) => {

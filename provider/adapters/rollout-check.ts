@@ -28,8 +28,11 @@ export function createRolloutCheck(config: Value): PlanCheck {
     const size = host === undefined ? undefined : findBatchSize(config, name);
     // A delegated step without an entry of its own has the login of its target.
     if (host === undefined || size === undefined || (isDelegated(object) && member === undefined)) return;
-    const circuit = circuits.get(name) ?? { configured: new Set(), changing: new Set(), counted: new Set() };
-    circuits.set(name, circuit);
+    const circuit = circuits.getOrInsertComputed(name, () => ({
+      configured: new Set(),
+      changing: new Set(),
+      counted: new Set(),
+    }));
     if (!isNull(prior)) circuit.isStored = true;
     if (!isNull(planned)) circuit.configured.add(host);
     if (changesHost) circuit.changing.add(host);

@@ -470,7 +470,7 @@ function deduplicateDiagnostics(diagnostics: readonly Diagnostic[]): readonly Di
   for (const diagnostic of diagnostics) {
     const { summary, range } = diagnostic;
     const key = JSON.stringify([summary, range?.file.name, range?.start, range?.end]);
-    if (!seen.has(key)) seen.set(key, diagnostic);
+    seen.getOrInsert(key, diagnostic);
   }
   return [...seen.values()];
 }

@@ -48,9 +48,7 @@ export const enclosingBlocks = (file: SourceFile, offset: number): string[] =>
 const blockCache = new WeakMap<SourceFile, readonly ScannedHclBlock[]>();
 
 function getBlocks(file: SourceFile): readonly ScannedHclBlock[] {
-  const found = blockCache.get(file) ?? findBlocks(file.text);
-  blockCache.set(file, found);
-  return found;
+  return blockCache.getOrInsertComputed(file, () => findBlocks(file.text));
 }
 
 /** Returns all HCL blocks in the text, sorted by start offset. A block without a closing brace ends at `Infinity`. */

@@ -12,7 +12,7 @@ const callsByFile = new WeakMap<SourceFile, ModuleCallSite[]>();
 
 /** Records a call of the module that consists of `files`. */
 export function recordModuleCall(files: readonly SourceFile[], call: ModuleCallSite): void {
-  for (const file of files) callsByFile.set(file, [...(callsByFile.get(file) ?? []), call]);
+  for (const file of files) callsByFile.getOrInsert(file, []).push(call);
 }
 
 /**

@@ -18,9 +18,9 @@ const lineMaps = new WeakMap<SourceFile, LineMap>();
 /** Returns the line of the program that generated a range, or undefined if its file has no map. */
 export function findProgramLocation({ file, start }: SourceRange): ProgramLocation | undefined {
   if (!file.isJson) return undefined;
-  if (!lineMaps.has(file)) lineMaps.set(file, parseLineMap(file.text));
+  const lineMap = lineMaps.getOrInsertComputed(file, () => parseLineMap(file.text));
   const line = file.lineOf(start);
-  return lineMaps.get(file)!.findLast(([firstLine]) => firstLine <= line)?.[1];
+  return lineMap.findLast(([firstLine]) => firstLine <= line)?.[1];
 }
 
 function parseLineMap(text: string): LineMap {

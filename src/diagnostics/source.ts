@@ -72,21 +72,18 @@ export class SourceFile {
 
   /** Counts the characters of a line that start before `offset`, which is relative to the start of the line. */
   #columns(line: number, offset: number): number {
-    let positions = this.#characters.get(line);
-    if (positions === undefined) {
-      positions = findContinuationOffsets(this.line(line));
-      this.#characters.set(line, positions);
-    }
+    const positions = this.#characters.getOrInsertComputed(line, () =>
+      findContinuationOffsets(this.line(line)),
+    );
     return offset - countBelow(positions, offset);
   }
 
   #byte(line: number, offset: number): number {
     const start = this.#starts()[line - 1]!;
-    let before = this.#bytes.get(line);
-    if (before === undefined) {
-      before = this.bytesBefore + Buffer.byteLength(this.text.slice(0, start));
-      this.#bytes.set(line, before);
-    }
+    const before = this.#bytes.getOrInsertComputed(
+      line,
+      () => this.bytesBefore + Buffer.byteLength(this.text.slice(0, start)),
+    );
     return before + Buffer.byteLength(this.text.slice(start, offset));
   }
 

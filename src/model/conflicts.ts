@@ -94,7 +94,7 @@ export class ConflictFinder<S extends Step> {
       ({ first, second }) => {
         if (rivals.get(first.step)?.has(second.step) || rivals.get(second.step)?.has(first.step))
           return false;
-        rivals.set(first.step, (rivals.get(first.step) ?? new Set()).add(second.step));
+        rivals.getOrInsertComputed(first.step, () => new Set()).add(second.step);
         const isRepeated = reported.has(first.claim) || reported.has(second.claim);
         reported.add(first.claim).add(second.claim);
         return !isRepeated;

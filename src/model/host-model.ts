@@ -61,8 +61,7 @@ export class HostModel<S extends Step = Step> {
     for (const claim of claims) {
       let node = this.#root;
       for (const segment of getObjectKey(claim.key)) {
-        if (!node.parts.has(segment)) node.parts.set(segment, new KeyNode());
-        node = node.parts.get(segment)!;
+        node = node.parts.getOrInsertComputed(segment, () => new KeyNode());
       }
       node.claims.push({ step, claim });
       if (claim.entries !== undefined) this.#directories.push({ step, claim });

@@ -267,11 +267,10 @@ export class MergedHosts {
     const references = mapValues(
       settings,
       ({ secret: { name, value, path, place }, before, after }, host) => {
-        const variable = this.secrets.get(value) ?? {
+        const variable = this.secrets.getOrInsertComputed(value, () => ({
           name: this.#secretNames.take(toIdentifier(isCommon ? name : `${host} ${name}`)),
           uses: [],
-        };
-        this.secrets.set(value, variable);
+        }));
         if (!variable.uses.some((use) => use.path === path && use.place === place))
           variable.uses.push({ host, path, place });
         return interpolate(before ?? "", `${this.#layout.secrets}.${variable.name}`, after ?? "");

@@ -57,11 +57,7 @@ export class BigFloat {
     if (precision !== defaultPrecision || number < -128 || number > 1023) {
       return roundToPrecision(BigInt(number), 0, precision);
     }
-    const known = BigFloat.#small.get(number);
-    if (known !== undefined) return known;
-    const created = roundToPrecision(BigInt(number), 0, precision);
-    BigFloat.#small.set(number, created);
-    return created;
+    return BigFloat.#small.getOrInsertComputed(number, () => roundToPrecision(BigInt(number), 0, precision));
   }
 
   /**

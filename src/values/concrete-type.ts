@@ -15,11 +15,7 @@ const plainTypes = new WeakMap<Type, Type>();
  */
 export function withoutOptional(type: Type): Type {
   if (!("element" in type || "elements" in type || "attributes" in type)) return type;
-  const known = plainTypes.get(type);
-  if (known !== undefined) return known;
-  const plain = makeWithoutOptional(type);
-  plainTypes.set(type, plain);
-  return plain;
+  return plainTypes.getOrInsertComputed(type, () => makeWithoutOptional(type));
 }
 
 function makeWithoutOptional(type: Type): Type {

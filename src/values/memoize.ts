@@ -18,13 +18,7 @@ export const maxStringKeyLength = 16_383;
  */
 export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) => V {
   const results = new WeakMap<K, V>();
-  return (key) => {
-    const known = results.get(key);
-    if (known !== undefined) return known;
-    const result = compute(key);
-    results.set(key, result);
-    return result;
-  };
+  return (key) => results.getOrInsertComputed(key, compute);
 }
 
 /**

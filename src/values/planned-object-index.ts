@@ -32,10 +32,8 @@ export function indexPlannedObjects<T>(
     const known = parts.filter((path) => isWhollyKnown(getPath(object, path)!));
     const open = parts.filter((path) => !known.includes(path));
     const [shape, key] = [JSON.stringify([known, open]), getLookupKey(object, known)];
-    if (!groups.has(shape)) groups.set(shape, { known, open, items: new Map() });
-    const group = groups.get(shape)!.items;
-    if (!group.has(key)) group.set(key, []);
-    group.get(key)!.push([item, object]);
+    const group = groups.getOrInsertComputed(shape, () => ({ known, open, items: new Map() })).items;
+    group.getOrInsert(key, []).push([item, object]);
   }
   return (final) =>
     [...groups.values()].flatMap(({ known, open, items }) =>

@@ -56,9 +56,7 @@ export function createMembershipTest(elements: readonly Value[]): (value: Value)
   const buckets = new Map<string, Value[]>();
   for (const element of elements) {
     const key = orderKey(element);
-    const bucket = buckets.get(key);
-    if (bucket === undefined) buckets.set(key, [element]);
-    else bucket.push(element);
+    buckets.getOrInsert(key, []).push(element);
   }
   return (value) => buckets.get(orderKey(value))?.some((element) => valuesEqual(element, value)) ?? false;
 }
@@ -71,7 +69,7 @@ function distinctPrimitives(elements: readonly Value[]): Value[] {
   const seen = new Map<unknown, Value>();
   for (const element of elements) {
     const key = element.data instanceof BigFloat ? numberKey(element.data) : element.data;
-    if (!seen.has(key)) seen.set(key, element);
+    seen.getOrInsert(key, element);
   }
   return [...seen.values()];
 }

@@ -40,11 +40,7 @@ const trueValue: Value = { type: boolType, data: true };
 const falseValue: Value = { type: boolType, data: false };
 
 export function nullValue(type: Type): Value {
-  const known = nulls.get(type);
-  if (known !== undefined) return known;
-  const created: Value = { type, data: null };
-  nulls.set(type, created);
-  return created;
+  return nulls.getOrInsertComputed(type, () => ({ type, data: null }));
 }
 export const unknownValue = (type: Type, refinement?: UnknownValueRefinement): Value => ({
   type,

@@ -76,9 +76,7 @@ export function simulatedHosts(
     queryCount: () => questions,
     sessions: {
       session(login) {
-        const session = sessions.get(login.address) ?? open(login);
-        sessions.set(login.address, session);
-        return session;
+        return sessions.getOrInsertComputed(login.address, () => open(login));
       },
       close: async () => undefined,
     },

@@ -54,7 +54,7 @@ test("every exported value is used by another file", () => {
   const users = new Map<string, Set<string>>();
   for (const { name, text } of files)
     for (const [word] of text.matchAll(/\b[A-Za-z_]\w*\b/g))
-      users.set(word, (users.get(word) ?? new Set()).add(name));
+      users.getOrInsertComputed(word, () => new Set()).add(name);
   const exported = files
     .filter(
       ({ name }) =>

@@ -95,12 +95,7 @@ const invalidValueError = (name: string, { message, path }: WireValueError): Dia
 const typesBySchema = new WeakMap<BlockSchema, Type>();
 
 function cachedSchemaType(schema: BlockSchema): Type {
-  let type = typesBySchema.get(schema);
-  if (type === undefined) {
-    type = schemaType(schema);
-    typesBySchema.set(schema, type);
-  }
-  return type;
+  return typesBySchema.getOrInsertComputed(schema, () => schemaType(schema));
 }
 
 /** Returns the object type of the provider's configuration. */

@@ -153,14 +153,13 @@ function createParser(
       addCommand(program, first, command, globals, lists, hooks);
       continue;
     }
-    const parent =
-      parents.get(first) ??
+    const parent = parents.getOrInsertComputed(first, () =>
       program
         .command(first)
         .description(groups.find(({ name }) => name === first)?.summary ?? "")
         .usage("COMMAND [options]")
-        .helpCommand("help [COMMAND]", "Show help for a command");
-    parents.set(first, parent);
+        .helpCommand("help [COMMAND]", "Show help for a command"),
+    );
     addCommand(parent, second, command, globals, lists, hooks);
   }
   for (const [heading, names] of Object.entries(sections))

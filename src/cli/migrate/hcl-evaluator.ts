@@ -50,8 +50,7 @@ export function createHclEvaluator(): HclEvaluator {
             ? define(root, first.attribute)
             : undefined;
         if (text === undefined) return undefined;
-        const value = values.get(text) ?? run(text).value;
-        values.set(text, value);
+        const value = values.getOrInsertComputed(text, () => run(text).value);
         return { value, consumed: 1 };
       },
     };

@@ -90,9 +90,8 @@ function insertEntry(root: Folder, path: string, entry: PackageEntry): void {
   if (names.some((name) => name.toLowerCase() === ".git")) return;
   let folder = root;
   for (const name of names.slice(0, -1)) {
-    const next = folder.get(name) ?? new Map();
+    const next = folder.getOrInsertComputed(name, () => new Map());
     if (!(next instanceof Map)) throw unsafePathError(path);
-    folder.set(name, next);
     folder = next;
   }
   folder.set(names.at(-1)!, entry);

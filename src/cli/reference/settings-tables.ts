@@ -48,7 +48,7 @@ export function createRowFormatter(): RowFormatter {
     const cells = rows.flatMap((row) => {
       const reference = references.find(({ repeated }) => repeated.includes(row));
       if (reference === undefined) {
-        if (!places.has(toKey(row))) places.set(toKey(row), place);
+        places.getOrInsert(toKey(row), place);
         return [[code(row.name), row.type, row.description]];
       }
       const { earlier, repeated } = reference;

@@ -28,9 +28,8 @@ export function findSharedEntries(
   const uses = new Map<string, ReferenceEntry & { readonly titles: string[] }>();
   for (const [title, entries] of pages)
     for (const entry of entries) {
-      const use = uses.get(toKey(entry)) ?? { ...entry, titles: [] };
+      const use = uses.getOrInsertComputed(toKey(entry), () => ({ ...entry, titles: [] }));
       use.titles.push(title);
-      uses.set(toKey(entry), use);
     }
   const has = (entry: ReferenceEntry): boolean =>
     (uses.get(toKey(entry))?.titles.length ?? 0) >= minimumPages;

@@ -23,7 +23,7 @@ export class AccessReport {
 
   add(host: string, { routes, unlisted }: HostAccess): void {
     const addRow = (rows: Map<string, Set<string>>, row: object, key = JSON.stringify(row)) =>
-      rows.set(key, (rows.get(key) ?? new Set<string>()).add(host));
+      rows.getOrInsertComputed(key, () => new Set()).add(host);
     for (const route of routes) addRow(this.#routes, { ...route, step: route.step ?? null });
     for (const source of unlisted) addRow(this.#unlisted, { source });
     this.#read.add(host);

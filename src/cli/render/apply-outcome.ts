@@ -216,7 +216,7 @@ function failureTable(
  */
 function getHostPositions(changes: readonly PlannedChange[]): ReadonlyMap<string | undefined, number> {
   const orders = new Map<string | undefined, number>();
-  for (const [i, { host }] of changes.entries()) if (!orders.has(host)) orders.set(host, i);
+  for (const [i, { host }] of changes.entries()) orders.getOrInsert(host, i);
   return orders;
 }
 

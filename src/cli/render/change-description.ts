@@ -292,7 +292,7 @@ function dependencyClause(addresses: readonly string[], { name, becomes }: Chang
   const outcomes = new Map<string, Set<string>>();
   for (const address of addresses) {
     const outcome = becomes(address);
-    outcomes.set(outcome, (outcomes.get(outcome) ?? new Set()).add(name(address)));
+    outcomes.getOrInsertComputed(outcome, () => new Set()).add(name(address));
   }
   const clauses = [...outcomes].map(([outcome, named]) => `${formatNameList([...named])} will be ${outcome}`);
   return formatNameList(clauses);

@@ -77,9 +77,7 @@ export function foldChanges(
       options.expand || change.host === undefined
         ? `${change.address} ${change.deposed ?? ""}`
         : foldKey(change, context);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [change]);
-    else group.push(change);
+    groups.getOrInsert(key, []).push(change);
   }
   return [...groups.values()].map((group) => createEntry(group, context));
 }

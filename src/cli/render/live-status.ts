@@ -44,7 +44,7 @@ export class RunStatusRenderer {
       if (decision.action === "none" || deposed !== undefined) continue;
       if (decision.action === "replace") this.#replaced.add(address);
       this.#total++;
-      this.#left.set(host, (this.#left.get(host) ?? new Set()).add(address));
+      this.#left.getOrInsertComputed(host, () => new Set()).add(address);
     }
   }
 

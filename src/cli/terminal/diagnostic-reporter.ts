@@ -80,9 +80,7 @@ export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const groups = new Map<string, Diagnostic[]>();
   for (const diagnostic of diagnostics) {
     const key = getGroupingKey(diagnostic) ?? getDeduplicationKey(diagnostic);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [diagnostic]);
-    else group.push(diagnostic);
+    groups.getOrInsert(key, []).push(diagnostic);
   }
   return [...groups.values()].map(mergeGroup);
 }

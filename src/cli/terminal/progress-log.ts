@@ -108,7 +108,7 @@ export class ProgressLog {
     if (changing.length === 0) return;
     for (const { circuit, host, isShared } of changes)
       if (host !== undefined && !isShared)
-        this.#hostsByCircuit.set(circuit, (this.#hostsByCircuit.get(circuit) ?? new Set<string>()).add(host));
+        this.#hostsByCircuit.getOrInsertComputed(circuit, () => new Set()).add(host);
     for (const change of changing)
       if (isBookkeeping(change) || this.#options.effects?.get(change.address) === "left_out")
         this.#quiet.add(change.address);

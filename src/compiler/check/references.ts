@@ -202,7 +202,7 @@ function groupResourceNames({
   unsupportedBlocks,
 }: DeclaredObjects): ReadonlyMap<string, DeclaredNameSet> {
   const names = new Map<string, Set<string>>();
-  const add = (type: string, name: string) => names.set(type, (names.get(type) ?? new Set()).add(name));
+  const add = (type: string, name: string) => names.getOrInsertComputed(type, () => new Set()).add(name);
   for (const resource of resources) add(typeAddress(resource), resource.name);
   for (const { type, name } of ephemeralResources) add(`ephemeral.${type}`, name);
   for (const { block } of unsupportedBlocks) {

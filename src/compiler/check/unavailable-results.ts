@@ -38,7 +38,7 @@ export function findResultReferences(expressions: readonly Expression[]): Result
   const found = new Map<string, AttributeAccess[]>();
   const selected = new Set<Expression>();
   const add = (address: string | undefined, node: AttributeAccess) =>
-    address && (found.get(address) ?? found.set(address, []).get(address)!).push(node);
+    address && found.getOrInsert(address, []).push(node);
   const search = (expression: Expression, outer: LoopVariableResources): void =>
     void rewriteExpression(expression, (node, bound) => {
       const loops =

@@ -32,10 +32,10 @@ export function attachComments(
   if (inside.length === 0) return { blocks: compiled, general: [] };
   const available = new Set<Anchor>();
   for (const block of compiled) annotateBlock(block, (anchor) => void available.add(anchor));
-  const byAnchor = new Map<Anchor | undefined, readonly string[]>();
+  const byAnchor = new Map<Anchor | undefined, string[]>();
   for (const comment of inside) {
     const anchor = findAnchors(circuit, comment).find((one) => available.has(one));
-    byAnchor.set(anchor, [...(byAnchor.get(anchor) ?? []), comment.text.trimEnd()]);
+    byAnchor.getOrInsert(anchor, []).push(comment.text.trimEnd());
   }
   // Several generated elements can come from one source element. Only the first receives the comments.
   const take: CommentLookup = (anchor) => {

@@ -19,11 +19,7 @@ export type PackageLocator = (wanted: ModulePackage, call: string) => string | D
 /** Creates the locator for the root module in `root`. It verifies each package once, and reads nothing until it is called. */
 export function createPackageLocator(root: string): PackageLocator {
   const found = new Map<string, string | Diagnostic>();
-  return ({ address }) => {
-    const result = found.get(address) ?? verifyPackage(root, address);
-    found.set(address, result);
-    return result;
-  };
+  return ({ address }) => found.getOrInsertComputed(address, () => verifyPackage(root, address));
 }
 
 function verifyPackage(root: string, address: string): string | Diagnostic {

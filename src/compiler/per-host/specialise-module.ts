@@ -145,9 +145,9 @@ function createDeclarationReader(kinds: KindRegistry): (module: Configuration) =
   const cache = new Map<Configuration, DirectoryDeclarations>();
   return (module) => {
     const context = { kinds, modules: listCalledModules(module), report: () => undefined };
-    const found = cache.get(module) ?? declareAll(mergeOverrideFiles(module.sources).sources, context);
-    cache.set(module, found);
-    return found;
+    return cache.getOrInsertComputed(module, () =>
+      declareAll(mergeOverrideFiles(module.sources).sources, context),
+    );
   };
 }
 

@@ -314,8 +314,7 @@ async function loadModule(
       problem: errorDiagnostic("recursive-module", "Recursive module call", detail, { range }),
     };
   }
-  const loading = loader.modules.get(path) ?? loadDirectory(directory, trail, loader);
-  loader.modules.set(path, loading);
+  const loading = loader.modules.getOrInsertComputed(path, () => loadDirectory(directory, trail, loader));
   return { configuration: await loading };
 }
 

@@ -35,12 +35,11 @@ export function indexCredentials(...maps: readonly (Value | undefined)[]): Provi
         return [...getEntries(map).values()].some((one) => isUnknownSetting(one, setting));
       }),
     list(setting, type) {
-      if (!lists.has(setting)) {
+      return lists.getOrInsertComputed(setting, () => {
         const entries = maps.flatMap((map) => [...getEntries(map).values()]);
         const values = entries.flatMap((entry) => readSetting(entry, setting, type));
-        lists.set(setting, [...new Map(values.map((value) => [valueKey(value), value])).values()]);
-      }
-      return lists.get(setting)!;
+        return [...new Map(values.map((value) => [valueKey(value), value])).values()];
+      });
     },
   };
 }

@@ -26,8 +26,7 @@ export class RunChanges {
   }
 
   on(host: string | undefined): HostChanges<InstanceTransition> {
-    if (!this.#byHost.has(host)) this.#byHost.set(host, new HostChanges(this.#anywhere));
-    return this.#byHost.get(host)!;
+    return this.#byHost.getOrInsertComputed(host, () => new HostChanges(this.#anywhere));
   }
 
   add(transition: InstanceTransition): void {
@@ -40,11 +39,8 @@ export class RunChanges {
       reach.changes,
       reach.allExcept ?? listObjects([...stored, ...claims].filter(isWrite)),
     ]);
-    const variants = this.#byResource.get(change.resource) ?? new Map<string, Set<string | undefined>>();
-    this.#byResource.set(
-      change.resource,
-      variants.set(variant, (variants.get(variant) ?? new Set()).add(host)),
-    );
+    const variants = this.#byResource.getOrInsertComputed(change.resource, () => new Map());
+    variants.getOrInsertComputed(variant, () => new Set()).add(host);
   }
 
   /** Checks whether a step may depend on a resource that changes any host. */

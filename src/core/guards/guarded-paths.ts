@@ -44,9 +44,8 @@ export function getGuardedPaths(
   login: RunLogin | undefined,
 ): Promise<GuardedPaths> {
   const host = getHostIdentity(session);
-  const sessions = guardedPaths.get(host) ?? new Map<ReadOnlySession, Promise<GuardedPaths>>();
-  const known = sessions.get(session) ?? discoverPaths(session, login);
-  guardedPaths.set(host, sessions.set(session, known));
+  const sessions = guardedPaths.getOrInsertComputed(host, () => new Map());
+  const known = sessions.getOrInsertComputed(session, () => discoverPaths(session, login));
   known.catch(() => sessions.delete(session));
   return known;
 }

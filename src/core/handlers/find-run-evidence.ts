@@ -93,8 +93,7 @@ export function createObstacleCheck(): (change: Change) => readonly Diagnostic[]
   return (change) => {
     if (isNull(change.after)) return [];
     const host = findHost(change.type, change.after);
-    const earlier = declared.get(host) ?? [];
-    declared.set(host, earlier);
+    const earlier = declared.getOrInsert(host, []);
     earlier.push(change);
     if (
       host === undefined ||

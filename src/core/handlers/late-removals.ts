@@ -141,7 +141,7 @@ function selectAwaited(walk: EngineWalk, { planned }: ApplyRequest, triggers?: r
 function recordApplied(walk: EngineWalk, request: ApplyRequest, awaited?: readonly string[]): void {
   const [handler, { applied }] = [{ request, deletions: 0, isNotified: false }, getRecords(walk)];
   for (const key of new Set(awaited ?? [findHost(request.type, request.planned)]))
-    applied.set(key, [...(applied.get(key) ?? []), handler]);
+    applied.getOrInsert(key, []).push(handler);
 }
 
 /** If a handler fails, the instance stays in the state, so that the next refresh makes the handler pending. */

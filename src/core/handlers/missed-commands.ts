@@ -84,7 +84,7 @@ export function createMissedCommandCheck(): (change: Change) => readonly Diagnos
     if (reported.has(name)) return [];
     reported.add(name);
     if (managed.has(host)) return found;
-    deferred.set(host, [...(deferred.get(host) ?? []), ...found]);
+    deferred.getOrInsert(host, []).push(...found);
     return describeMissedCommand(handler, [step], false);
   };
   const pairUp = (change: Change): readonly MissedRemoval[] => {
@@ -93,7 +93,7 @@ export function createMissedCommandCheck(): (change: Change) => readonly Diagnos
       return waiting.get(getOwnerRevision(change.before))?.map((handler) => [handler, change]) ?? [];
     }
     const triggers = skipsCommand(change) ? listTriggers(change.before) : [];
-    for (const revision of triggers) waiting.set(revision, [...(waiting.get(revision) ?? []), change]);
+    for (const revision of triggers) waiting.getOrInsert(revision, []).push(change);
     return triggers.filter((one) => removed.has(one)).map((one) => [change, removed.get(one)!]);
   };
   return (change) => {

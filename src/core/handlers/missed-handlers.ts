@@ -77,7 +77,7 @@ export function createLostRunCheck(
   };
   return async (change) => {
     const host = getHost(change);
-    (byHost.get(host) ?? byHost.set(host, []).get(host)!).push(change);
+    byHost.getOrInsert(host, []).push(change);
     if (!isNull(change.after)) configured.add(identifyHandler(change)).delete(undefined);
     if (endsHandler(change) && mayHaveFinalRun(change) && !appliesObject(change)) ending.add(change);
     const mayFail = () => [...ending].some((one) => getHost(one) === host && isLost(one));

@@ -60,15 +60,12 @@ export function createRestartTracker(
   now: () => number = () => performance.now(),
 ): RestartTracker {
   const hosts = new Map<string, HostRestartHistory>();
-  const getHost = (name: string): HostRestartHistory => {
-    const host: HostRestartHistory = hosts.get(name) ?? {
+  const getHost = (name: string): HostRestartHistory =>
+    hosts.getOrInsertComputed(name, () => ({
       renewed: new Map(),
       started: new Map(),
       deferred: new Set(),
-    };
-    hosts.set(name, host);
-    return host;
-  };
+    }));
   return {
     hosts,
     getDeferred: (name) => getHost(name).deferred,

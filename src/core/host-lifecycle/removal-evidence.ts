@@ -48,8 +48,8 @@ export class RemovalEvidence {
       getLoginName(stored) !== undefined && getLoginName(stored) === getLoginName(configured);
     const id = getHostId(planned);
     for (const host of isSameHost ? [from, to] : [to]) {
-      const ids = this.#hostIds.get(host) ?? new Set<string>();
-      this.#hostIds.set(host, id === undefined ? ids : ids.add(id));
+      const ids = this.#hostIds.getOrInsertComputed(host, () => new Set());
+      if (id !== undefined) ids.add(id);
     }
     for (const scopes of [this.#allScopes, this.#getScopes(to), this.#getScopes(stored ? from : to)])
       scopes.record(planned, prior);
@@ -110,7 +110,7 @@ export class RemovalEvidence {
   }
 
   #getScopes(host: string | undefined): RemovalScopes {
-    return this.#scopes.get(host) ?? this.#scopes.set(host, new RemovalScopes()).get(host)!;
+    return this.#scopes.getOrInsertComputed(host, () => new RemovalScopes());
   }
 }
 

@@ -126,7 +126,6 @@ export class HostOwners {
 
   #find({ type }: StepKind, object: Value): Set<Owner> {
     const name = `${type} ${String(getFields(object)?.get("id")?.data)}`;
-    if (!this.#byObject.has(name)) this.#byObject.set(name, new Set());
-    return this.#byObject.get(name)!;
+    return this.#byObject.getOrInsertComputed(name, () => new Set());
   }
 }

@@ -49,10 +49,8 @@ export async function predictDirectories(
 ): Promise<readonly Key[]> {
   const query = { type: "directories", read: { query: missingComponentsQuery } };
   const counts = new Map<string, Promise<ReadResult<number>>>();
-  const countMissing = (path: string) => {
-    if (!counts.has(path)) counts.set(path, scope.context.facts.read(scope.session, query, { path }, "act"));
-    return counts.get(path)!;
-  };
+  const countMissing = (path: string) =>
+    counts.getOrInsertComputed(path, () => scope.context.facts.read(scope.session, query, { path }, "act"));
   await Promise.all([reading, ...[...listNeededDirectories(scope.listClaims()).keys()].map(countMissing)]);
   const missing = [...listNeededDirectories(scope.listClaims())].map(async ([configured, physical]) => {
     const count = getFacts(await countMissing(configured));

@@ -108,8 +108,7 @@ export function findRecordedOrigins(
 
 /** Schedules the deletion of the records with the given IDs or runs. */
 export function deleteOnceSaved({ context: { walk }, session }: StepScope, keys: readonly string[]): void {
-  for (const key of keys)
-    walk.savedRecords.set(session, (walk.savedRecords.get(session) ?? new Set()).add(key));
+  for (const key of keys) walk.savedRecords.getOrInsertComputed(session, () => new Set()).add(key);
 }
 
 /** Deletes the records whose keys the engine's state now lists. A host that cannot be reached keeps them. */

@@ -80,15 +80,13 @@ export class EarlierChanges {
     for (const claim of this.#unindexed.splice(0).flatMap((list) => list())) {
       if (claim.role === "needs") continue;
       const [own] = splitSegment(claim.key[0]!);
-      if (!this.#claims.has(own)) this.#claims.set(own, []);
-      this.#claims.get(own)!.push(claim);
+      this.#claims.getOrInsert(own, []).push(claim);
     }
     return this.#claims.get(type) ?? [];
   };
 
   /** Returns the list of the changes that have been planned completely in one walk of the engine. */
   completed(walk: EngineWalk): CompletedChange[] {
-    if (!this.#completed.has(walk)) this.#completed.set(walk, []);
-    return this.#completed.get(walk)!;
+    return this.#completed.getOrInsert(walk, []);
   }
 }

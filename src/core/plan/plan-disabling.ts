@@ -83,7 +83,7 @@ function planSkippedInstance(
 /** Records the skipped instance that follows a destroy, if there is one. */
 export function recordSuccessor({ walk }: ProviderContext, { plannedPrivate }: ApplyRequest): void {
   const [names, hash] = decodePlanned(plannedPrivate).successor ?? [];
-  if (names !== undefined) walk.successors.set(names, (walk.successors.get(names) ?? new Set()).add(hash!));
+  if (names !== undefined) walk.successors.getOrInsertComputed(names, () => new Set()).add(hash!);
 }
 
 /** Identifies an instance by the attributes that were known in its plan, whose names are separated by commas. */

@@ -24,8 +24,7 @@ export function createPlannedChanges(): PlannedChanges {
   return {
     hosts,
     on(host) {
-      if (!hosts.has(host)) hosts.set(host, new HostRecord());
-      return hosts.get(host)!;
+      return hosts.getOrInsertComputed(host, () => new HostRecord());
     },
     predicted(host, instance, now) {
       const key = `${host} ${instance}`;

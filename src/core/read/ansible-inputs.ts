@@ -43,7 +43,7 @@ export function inspectAnsibleInputs(
   if (names.some((name) => isUnknown(fields.get(name)!))) return undefined;
   const entries = names.map((name) => [kind.schema.attributes[name]!.localInputs, fields.get(name)!.data]);
   const key = JSON.stringify(entries);
-  if (!scans.has(key)) scans.set(key, scanInputs(Object.fromEntries(entries)));
+  const scanning = scans.getOrInsertComputed(key, () => scanInputs(Object.fromEntries(entries)));
   // A machine that the apply creates is not in a dynamic inventory yet.
   const hostSetting = listFlaggedSettings(kind, "fromHost").find(
     (name) => kind.schema.attributes[name]!.fromHost === "name",
@@ -53,7 +53,7 @@ export function inspectAnsibleInputs(
     kind.role === "step" && !isNull(prior)
       ? kind.execution?.storedInputs?.(withDefaults(kind, plainObject(prior)))
       : undefined;
-  return scans.get(key)!.then((scan) => scan(typeof host === "string" ? host : undefined, stored));
+  return scanning.then((scan) => scan(typeof host === "string" ? host : undefined, stored));
 }
 
 /** Hashes the inputs together. Their positions replace their paths, so that the hash is the same in every checkout. */

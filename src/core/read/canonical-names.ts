@@ -28,7 +28,7 @@ export function createCanonicalNames(): CanonicalNameCache {
     record(host, names) {
       if (names === undefined || Object.keys(names).every((name) => of(host)[name] === names[name])) return;
       versions.set(host, version(host) + 1);
-      byHost.set(host, Object.assign(byHost.get(host) ?? {}, names));
+      Object.assign(byHost.getOrInsert(host, {}), names);
     },
     of,
     version,

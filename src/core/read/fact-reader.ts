@@ -176,8 +176,7 @@ function createQueryBatcher() {
     query: AnyFactQuery,
     acts: boolean,
   ): QueryBatch => {
-    const bySession = open.get(session) ?? new Map<unknown, QueryBatch>();
-    open.set(session, bySession);
+    const bySession = open.getOrInsertComputed(session, () => new Map());
     const existing = bySession.get(key);
     if (existing !== undefined) return existing;
     const [types, subjects] = [new Set<string>(), new Map<string, Plain>()];

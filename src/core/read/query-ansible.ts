@@ -24,8 +24,7 @@ export function expectCheck<T>(
   const shared = findSharedRun(type, object);
   if (shared === undefined) return work();
   const all = getRendezvous(stopping);
-  if (!all.has(shared.run)) all.set(shared.run, new Rendezvous());
-  return all.get(shared.run)!.expect(shared.host, work);
+  return all.getOrInsertComputed(shared.run, () => new Rendezvous()).expect(shared.host, work);
 }
 
 /** Runs Ansible in check mode. The response is its `AnsibleResult` as JSON, even if a task fails. */

@@ -29,7 +29,7 @@ export function createRecentRefreshes(
   return {
     record(session, key, found) {
       if (found.state === "unreadable" || hasWritten()) return;
-      results.set(session, (results.get(session) ?? new Map()).set(key, { found, time: now() }));
+      results.getOrInsertComputed(session, () => new Map()).set(key, { found, time: now() });
     },
     take(session, key) {
       if (hasWritten()) results.clear();

@@ -44,9 +44,7 @@ export function readLocalTree(
   if (typeof path !== "string" || path === "" || hasUnknown(exclude)) return undefined;
   const request = { path, exclude: knownStrings(exclude) };
   const key = JSON.stringify(request);
-  const tree = scans.get(key) ?? scanDirectory(request);
-  scans.set(key, tree);
-  return tree;
+  return scans.getOrInsertComputed(key, () => scanDirectory(request));
 }
 
 /**

@@ -176,8 +176,7 @@ ${first.script}`;
       const host = getHostIdentity(session);
       if (isCommandHandler(request.type))
         context.restores.recordLastingChange(session, context.kinds.get(request.type)!);
-      if (hosts.has(host))
-        completed.set(host, [...(completed.get(host) ?? []), { name, serviceKey: service?.serviceKey }]);
+      if (hosts.has(host)) completed.getOrInsert(host, []).push({ name, serviceKey: service?.serviceKey });
     },
   };
 }

@@ -45,20 +45,18 @@ export class RestoreRecords {
 
   recordLastingChange(session: ReadOnlySession, { name, role }: Kind): void {
     const [host, change] = [getHostIdentity(session), `a ${name} ${role === "step" ? "step" : "handler"}`];
-    if (!this.lastingChanges.has(host)) this.lastingChanges.set(host, change);
+    this.lastingChanges.getOrInsert(host, change);
     if (role === "step") this.lastingStep ??= change;
   }
 
   getHandler(session: ReadOnlySession, store: string): RestoringHandler {
     const host = getHostIdentity(session);
-    const handlers = this.hosts.get(host) ?? new Map<string, RestoringHandler>();
-    const handler = handlers.get(store) ?? {
+    const handlers = this.hosts.getOrInsertComputed(host, () => new Map());
+    return handlers.getOrInsertComputed(store, () => ({
       store,
       session,
       progress: { savedSteps: new Set(), unrestorable: [] },
-    };
-    this.hosts.set(host, handlers.set(store, handler));
-    return handler;
+    }));
   }
 
   listHandlers(session: ReadOnlySession): readonly RestoringHandler[] {

@@ -28,8 +28,7 @@ export function watchFailures(context: ProviderContext, apply: Apply): Apply {
     const object = isNull(request.planned) ? request.prior : request.planned;
     const session = findSession(context, request.login ?? getSshBlock(object));
     if (session === undefined) return apply(request);
-    const activity = hosts.get(getHostIdentity(session)) ?? { running: new Set() };
-    hosts.set(getHostIdentity(session), activity);
+    const activity = hosts.getOrInsertComputed(getHostIdentity(session), () => ({ running: new Set() }));
     for (let awaited: unknown; awaited !== activity.restoring; await awaited) awaited = activity.restoring;
     const notified = listStores(object).map((store) => context.restores.getHandler(session, store));
     if (notified.some(({ progress }) => progress.outcome === "restored"))

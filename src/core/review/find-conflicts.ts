@@ -41,8 +41,7 @@ export function createConflictCheck(): (instance: DeclaredInstance) => readonly 
     const key = getHost(instance);
     const identity = `${instance.resource} ${instance.subject.address} ${getFields(instance.after)?.get("when")?.data === true}`;
     if (key === undefined || hosts.get(key)?.seen.has(identity)) return [];
-    if (!hosts.has(key)) hosts.set(key, { seen: new Set(), waiting: [] });
-    const host = hosts.get(key)!;
+    const host = hosts.getOrInsertComputed(key, () => ({ seen: new Set(), waiting: [] }));
     host.seen.add(identity);
     host.waiting.push({ ...instance, after: compact(instance.after) });
     // Unchanged instances cannot conflict with each other, so their claims are not built until one on the host changes.
@@ -86,21 +85,16 @@ const maxStoredStringLength = 16 * 1024;
 function createObjectCompactor(): (object: Value) => Value {
   const logins = new Map<string, Value>();
   const nulls = new Map<string, Value>();
-  const intern = (values: Map<string, Value>, key: string, value: Value): Value => {
-    const known = values.get(key);
-    if (known === undefined) values.set(key, value);
-    return known ?? value;
-  };
   return (object) => {
     const fields = getFields(object);
     if (fields === undefined) return object;
     const kept = [...fields].map(([name, value]): readonly [string, Value] => {
-      if (isNull(value)) return [name, intern(nulls, name, value)];
+      if (isNull(value)) return [name, nulls.getOrInsert(name, value)];
       const isLong = typeof value.data === "string" && value.data.length > maxStoredStringLength;
       return [name, isLong ? unknownValue(value.type) : value];
     });
     const ssh = getPath(object, at("ssh"));
-    const login = ssh === undefined ? undefined : intern(logins, valueKey(ssh), ssh);
+    const login = ssh === undefined ? undefined : logins.getOrInsert(valueKey(ssh), ssh);
     return { type: object.type, data: new Map([...kept, ...(login ? [["ssh", login] as const] : [])]) };
   };
 }

@@ -29,7 +29,7 @@ export function createAliasSearch<T extends MachineChange>(): (
     const endpoint = getEndpoint(getSshBlock(object));
     for (const name of listComparedNames(change, object)) {
       const [own, opposite] = [isRemoved, !isRemoved].map((side) => `${side} ${machine} ${name}`);
-      seen.set(own!, (seen.get(own!) ?? new Map()).set(endpoint, change));
+      seen.getOrInsertComputed(own!, () => new Map()).set(endpoint, change);
       for (const [address, other] of seen.get(opposite!) ?? [])
         if (address !== endpoint)
           return isRemoved ? { removed: change, declared: other } : { removed: other, declared: change };

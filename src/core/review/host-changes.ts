@@ -59,7 +59,7 @@ export function createHostChangeCheck(config: Value): (change: Change) => readon
     // An older state has no `step_address`, and neither have most steps that manage an object.
     const work = run ?? identifyObject({ name: type, schema: kind.schema }, object, "");
     for (const key of [getStringAt(object, at("step_address")), work].filter((one) => one !== undefined)) {
-      if (planned.get(action + key)?.push(object) === undefined) planned.set(action + key, [object]);
+      planned.getOrInsert(action + key, []).push(object);
       for (const other of planned.get(opposite + key) ?? []) {
         const error = action === "create" ? check(other, object, !!run) : check(object, other, !!run);
         isDone = error !== undefined;

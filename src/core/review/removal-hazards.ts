@@ -47,8 +47,7 @@ export class RemovalHazards {
 
   #getHost(object: Value) {
     const host = getEndpoint(getSshBlock(object));
-    if (!this.#hosts.has(host)) this.#hosts.set(host, { declared: new DeclaredObjects(), released: [] });
-    return this.#hosts.get(host)!;
+    return this.#hosts.getOrInsertComputed(host, () => ({ declared: new DeclaredObjects(), released: [] }));
   }
 }
 

@@ -18,7 +18,7 @@ export function createRepeatedRunCheck(): (change: Change) => readonly Diagnosti
     // Only `loop_lock` shows that a command has unknown keys, as in a handwritten loop or an older state.
     const { keys = getStringAt(object, at("loop_lock")) === undefined ? "" : undefined } =
       parseStepAddress(object);
-    planned.set(action + run + machine, (planned.get(action + run + machine) ?? new Set()).add(keys));
+    planned.getOrInsertComputed(action + run + machine, () => new Set()).add(keys);
     const others = planned.get(opposite + run + machine);
     if (!others || !(keys === undefined || others.has(keys) || others.has(undefined))) return [];
     const detail = `This plan destroys a ${type} instance that has already run on ${describeStoredHost(object)}, and creates another one that does the same. If you renamed its step, module, circuit or host, add a moved block. "conn3x plan" prints the block. For a renamed host or a new for_each key, run "conn3x apply -engine=tofu" (or -engine=terraform) once instead. To run it again, forget the old instance with "state rm" or with a removed block that sets destroy = false.`;

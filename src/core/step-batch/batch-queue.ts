@@ -45,10 +45,10 @@ export function createBatchQueue<T extends { readonly session: ReadOnlySession }
   }
   return async (key, change, applyAlone) => {
     if (key === undefined) return applyAlone();
-    const queues = sessions.get(change.session) ?? new Map<string, Entry<T, R>[]>();
+    const queues = sessions.getOrInsertComputed(change.session, () => new Map());
     const waiting = queues.get(key) ?? [];
     if (!queues.has(key)) void drain(waiting, () => queues.delete(key));
-    sessions.set(change.session, queues.set(key, waiting));
+    queues.set(key, waiting);
     return unwrapSettled(await new Promise((resolve) => waiting.push({ change, applyAlone, resolve })));
   };
 }

@@ -24,11 +24,7 @@ export function createSlowHasher(): SecretHasher {
   const known = new Map<string, Promise<Buffer>>();
   const hash = (text: string, own: Buffer): Promise<Buffer> => {
     const key = `${own.toString("base64")} ${text}`;
-    const before = known.get(key);
-    if (before !== undefined) return before;
-    const now = derive(text, own);
-    known.set(key, now);
-    return now;
+    return known.getOrInsertComputed(key, () => derive(text, own));
   };
   return {
     of: async (text) =>

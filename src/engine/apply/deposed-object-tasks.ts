@@ -73,9 +73,8 @@ function groupByPartition(
   for (const instance of instances) {
     const partition = getPartition(instance, fleet);
     const name = deposedGroupName(address, partition);
-    const found = partitions.get(name) ?? { partition, tasks: [] };
+    const found = partitions.getOrInsertComputed(name, () => ({ partition, tasks: [] }));
     found.tasks.push({ taskType: "destroy_deposed", instance });
-    partitions.set(name, found);
   }
   return partitions;
 }

@@ -57,8 +57,7 @@ export class FailedInstanceLookup {
 
   /** Returns a failure that occurred on a host outside `hosts`, or that is not tied to any host. */
   findOutside(hosts: ReadonlySet<string>): InstanceFailureRecord | undefined {
-    const search = this.#outside.get(hosts) ?? { checked: 0, failure: undefined };
-    this.#outside.set(hosts, search);
+    const search = this.#outside.getOrInsertComputed(hosts, () => ({ checked: 0, failure: undefined }));
     while (search.failure === undefined && search.checked < this.#hosts.length) {
       const host = this.#hosts[search.checked++];
       if (host === undefined || !hosts.has(host)) search.failure = this.#byHost.get(host);

@@ -174,21 +174,19 @@ export class FailureTracker {
   replay(entry: FailureLogEntry): void {
     const { because } = entry;
     if (entry.kind === "stop") {
-      if (!this.#stopped.has(entry.circuit)) this.#stopped.set(entry.circuit, because);
+      this.#stopped.getOrInsert(entry.circuit, because);
     } else if (entry.kind === "blocked_resources") {
       for (const resource of entry.resources) this.#needed.set(resource, entry);
     } else if (entry.kind === "ignored" || entry.kind === "isolated") {
       const { resource, key } = entry.instance;
-      const failures = this.#ignored.get(resource) ?? new Map<InstanceKey, FailureLogEntry>();
-      this.#ignored.set(resource, failures.set(key, entry));
+      const failures = this.#ignored.getOrInsertComputed(resource, () => new Map());
+      failures.set(key, entry);
     } else this.#addFailureOrSkip(entry);
   }
 
   #addFailureOrSkip(entry: InstanceFailureRecord & Pick<FailureLogEntry, "kind">): void {
     const { instance, kind } = entry;
-    const resource = this.#resources.get(instance.resource) ?? new FailedInstanceLookup();
-    this.#resources.set(instance.resource, resource);
-    resource.add(entry);
+    this.#resources.getOrInsertComputed(instance.resource, () => new FailedInstanceLookup()).add(entry);
     if (instance.runsForAllHosts) this.#runOnceFailures.set(instance.resource, entry);
     if (kind === "frozen") {
       this.#frozen.add(instance.subject.address);
@@ -322,7 +320,7 @@ export class FailureTracker {
 
 function addHost(hostsByCircuit: Map<string, Set<string>>, { circuit, host }: CircuitMember): void {
   if (circuit !== undefined && host !== undefined)
-    hostsByCircuit.set(circuit, (hostsByCircuit.get(circuit) ?? new Set<string>()).add(host));
+    hostsByCircuit.getOrInsertComputed(circuit, () => new Set()).add(host);
 }
 
 const toTrackedInstance = (instance: TrackerInput): TrackedInstance => ({

@@ -127,8 +127,7 @@ function findNotifiedHandlers({
       ...[...getSeenRevisions(handler)].flatMap((revision) => byOldRevision.get(revision) ?? []),
       ...(delivering.get(handler.subject.host) ?? []),
     ]);
-    for (const step of notifying)
-      if (found.get(step)?.push(handler) === undefined) found.set(step, [handler]);
+    for (const step of notifying) found.getOrInsert(step, []).push(handler);
   }
   return found;
 }

@@ -115,7 +115,7 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
       const circuits = batch === 0 && losingHosts.has(circuit) ? [] : (prerequisites.get(circuit) ?? []);
       groups.push({ name, after: [...after, ...rollouts, ...listGate(fleet, batch), ...circuits], tasks });
       const join = inBatches ? deletedBarrierName(fleet.circuit, batch) : allDeletedBarrier;
-      if (ended.get(join)?.push(name) === undefined) ended.set(join, [name]);
+      ended.getOrInsert(join, []).push(name);
       if (inBatches && batch === 0 && draining.has(resource)) ended.get(allDeletedBarrier)!.push(name);
     }
     if (inBatches && lastDeletions.get(circuit) === resource && !applying.has(circuit))
@@ -305,7 +305,7 @@ function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphI
     for (const task of tasks) {
       const next = task.taskType === "start_host_batch" ? undefined : nextGateName(task, hostSchedules);
       if (next === undefined) continue;
-      members.set(next, (members.get(next) ?? new Set<string>()).add(name));
+      members.getOrInsertComputed(next, () => new Set()).add(name);
     }
   }
   return [...hostSchedules.values()].flatMap((fleet) =>

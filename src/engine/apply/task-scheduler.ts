@@ -74,9 +74,7 @@ export function runGroups<T>(
       const after = new Set(group.after.filter((name) => known.has(name) && name !== group.name));
       waiting.set(group.name, after.size);
       for (const name of after) {
-        const waiters = dependents.get(name);
-        if (waiters === undefined) dependents.set(name, [group]);
-        else waiters.push(group);
+        dependents.getOrInsert(name, []).push(group);
       }
     }
     // Collect the groups without dependencies before starting any of them. An empty group finishes immediately and

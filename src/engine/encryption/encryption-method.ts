@@ -58,8 +58,7 @@ export function createEncryptionMethod(method: Declaration, context: MethodConte
     },
     async decrypt({ metadata, data }) {
       const name = JSON.stringify(metadata);
-      if (!known.has(name)) known.set(name, recoverKey(method, context, metadata));
-      const key = await known.get(name)!;
+      const key = await known.getOrInsertComputed(name, () => recoverKey(method, context, metadata));
       const clear = decryptAesGcm(key, data);
       if (clear === undefined) throw new KeyMismatchError("the key is wrong, or the data has been modified");
       for (const callback of key.onVerified) callback();
@@ -135,7 +134,7 @@ function evaluateMethod(
       if (root !== "key_provider") continue;
       const [type = "", name = ""] = steps.map((step) => ("attribute" in step ? step.attribute : ""));
       const output = await runProvider(`${root}.${type}.${name}`, attribute);
-      types.set(type, (types.get(type) ?? new Map()).set(name, output));
+      types.getOrInsertComputed(type, () => new Map()).set(name, output);
     }
     const providers = objectValue(new Map([...types].map(([type, names]) => [type, objectValue(names)])));
     const inner = createInnerScope(scope, new Map([["key_provider", providers]]));

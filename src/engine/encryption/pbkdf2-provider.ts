@@ -48,12 +48,9 @@ const formatCacheKey = (passphrase: Buffer, { iterations, hash_function, key_len
 function deriveKey(passphrase: Buffer, parameters: Parameters): Promise<Buffer> {
   const { salt, iterations, key_length: length, hash_function: hash } = parameters;
   const name = `${formatCacheKey(passphrase, parameters)},${salt}`;
-  if (!derivedKeys.has(name))
-    derivedKeys.set(
-      name,
-      promisify(pbkdf2)(passphrase, Buffer.from(salt, "base64"), iterations, length, hash),
-    );
-  return derivedKeys.get(name)!;
+  return derivedKeys.getOrInsertComputed(name, () =>
+    promisify(pbkdf2)(passphrase, Buffer.from(salt, "base64"), iterations, length, hash),
+  );
 }
 
 export const pbkdf2Provider: KeyProvider = {
@@ -61,7 +58,7 @@ export const pbkdf2Provider: KeyProvider = {
     const passphrase = readPassphrase(settings, "encryption_key");
     const fresh = readParameters(settings);
     const name = formatCacheKey(passphrase, fresh);
-    if (!salts.has(name)) salts.set(name, fresh.salt);
+    salts.getOrInsert(name, fresh.salt);
     const metadata = { ...fresh, salt: salts.get(name)! };
     return { key: await deriveKey(passphrase, metadata), metadata };
   },
@@ -77,7 +74,7 @@ export const pbkdf2Provider: KeyProvider = {
     const name = formatCacheKey(passphrase, stored);
     return {
       key: await deriveKey(passphrase, stored),
-      onVerified: () => void salts.set(name, salts.get(name) ?? stored.salt),
+      onVerified: () => void salts.getOrInsert(name, stored.salt),
     };
   },
 };

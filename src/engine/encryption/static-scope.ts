@@ -74,8 +74,10 @@ export function createStaticScope(
       if (!declared.has(name))
         return undeclaredReferenceError(root === "var" ? "variable" : "local value", name, declared.keys());
       const address = `${root}.${name}`;
-      if (!values.has(address)) values.set(address, root === "var" ? readVariable(name) : readLocal(name));
-      return { value: values.get(address)!, consumed: 1 };
+      const value = values.getOrInsertComputed(address, () =>
+        root === "var" ? readVariable(name) : readLocal(name),
+      );
+      return { value, consumed: 1 };
     },
   };
   return scope;

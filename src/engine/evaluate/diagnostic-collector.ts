@@ -72,17 +72,16 @@ export class DiagnosticCollector {
    *   the affected hosts. The list is omitted if all hosts have the same error.
    */
   evaluating(block: object, host: string): DiagnosticCallback {
-    const evaluated = this.#evaluated.get(block) ?? new Set<string>();
-    this.#evaluated.set(block, evaluated.add(host));
+    const evaluated = this.#evaluated.getOrInsertComputed(block, () => new Set());
+    evaluated.add(host);
     return (error) => {
       const key = expressionErrorKey(error);
-      const mistake = this.#mistakes.get(key) ?? {
+      const mistake = this.#mistakes.getOrInsertComputed(key, () => ({
         first: error,
         failing: new Set(),
         evaluated,
         varies: false,
-      };
-      this.#mistakes.set(key, mistake);
+      }));
       const isNewHost = !mistake.failing.has(host);
       // Only the errors of the first failing host are reported in full. Later hosts are listed by name.
       if (mistake.failing.add(host).size === 1) this.report(error);

@@ -250,9 +250,9 @@ const listCircuits = (module: ModuleInstance): readonly (readonly [string, Loade
 const loadedTypes = new WeakMap<object, ReadonlyMap<string, ResourceTypeInfo>>();
 
 function loadTypes(schemas: ReadonlyMap<string, ResourceSchema>): ReadonlyMap<string, ResourceTypeInfo> {
-  const types = loadedTypes.get(schemas) ?? LazyMap.from(schemas, (schema, name) => loadType(name, schema));
-  loadedTypes.set(schemas, types);
-  return types;
+  return loadedTypes.getOrInsertComputed(schemas, () =>
+    LazyMap.from(schemas, (schema, name) => loadType(name, schema)),
+  );
 }
 
 const loadType = (name: string, schema: ResourceSchema): ResourceTypeInfo => ({

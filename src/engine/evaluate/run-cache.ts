@@ -16,6 +16,5 @@ export function oncePerRun<Result>(
   compute: () => Result,
 ): Result {
   if (cache === undefined) return compute();
-  if (!cache.has(key)) cache.set(key, compute());
-  return cache.get(key) as Result;
+  return cache.getOrInsertComputed(key, compute) as Result;
 }

@@ -18,8 +18,7 @@ export function mergeChangeGroups(parts: Iterable<ChangeGroup>): readonly Change
   const groups = new Map<string, ChangeGroup & { readonly hosts: string[] }>();
   for (const { hosts, ...change } of parts) {
     const key = JSON.stringify(change);
-    const group = groups.get(key) ?? { ...change, hosts: [] };
-    groups.set(key, group);
+    const group = groups.getOrInsertComputed(key, () => ({ ...change, hosts: [] }));
     for (const host of hosts) group.hosts.push(host);
   }
   return [...groups.values()];

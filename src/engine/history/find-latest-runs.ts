@@ -28,7 +28,7 @@ export async function findLatestRuns(
   const pending = new Map<string, Map<string | undefined, PlannedChange>>();
   for (const change of changes) {
     const step = stepPath(change.movedFrom === undefined ? change : subjectFromAddress(change.movedFrom));
-    pending.set(step, (pending.get(step) ?? new Map()).set(change.host, change));
+    pending.getOrInsertComputed(step, () => new Map()).set(change.host, change);
   }
   const take = (step: string, host: string | undefined) => {
     const change = pending.get(step)?.get(host);

@@ -151,5 +151,5 @@ function createChangeMatcher({ hosts, steps }: ChangeFilter): ChangeMatcher {
 /** Caches a predicate, because most records name the same hosts and steps. */
 function cacheResults(matches: (name: string) => boolean): (name: string) => boolean {
   const results = new Map<string, boolean>();
-  return (name) => results.get(name) ?? results.set(name, matches(name)).get(name)!;
+  return (name) => results.getOrInsertComputed(name, () => matches(name));
 }

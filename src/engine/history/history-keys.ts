@@ -43,8 +43,7 @@ export class HistoryKeys {
    * @throws BackendError if the store or a key provider fails
    */
   find(id: string): Promise<HistoryKey | undefined> {
-    if (!this.#keys.has(id)) this.#keys.set(id, this.#read(id));
-    return this.#keys.get(id)!;
+    return this.#keys.getOrInsertComputed(id, () => this.#read(id));
   }
 
   /** Returns the key for new records, and creates it if necessary. Concurrent runs may each create one. */

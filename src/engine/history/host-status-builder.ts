@@ -182,9 +182,11 @@ export class HostStatusBuilder {
   }
 
   #getEntry(host: string): HostEntry {
-    if (!this.#entries.has(host))
-      this.#entries.set(host, { findings: [], checkedScopes: new Set(), appliedSteps: new Set() });
-    return this.#entries.get(host)!;
+    return this.#entries.getOrInsertComputed(host, () => ({
+      findings: [],
+      checkedScopes: new Set(),
+      appliedSteps: new Set(),
+    }));
   }
 }
 
@@ -212,7 +214,6 @@ function findApplyProblem(changes: readonly ChangeGroup[]): HostProblem | undefi
 
 function groupByHost(changes: readonly ChangeGroup[]): ReadonlyMap<string, readonly ChangeGroup[]> {
   const groups = new Map<string, ChangeGroup[]>();
-  for (const change of changes)
-    for (const host of change.hosts) (groups.get(host) ?? groups.set(host, []).get(host)!).push(change);
+  for (const change of changes) for (const host of change.hosts) groups.getOrInsert(host, []).push(change);
   return groups;
 }

@@ -440,9 +440,7 @@ function createDuplicateFilter(found: readonly Diagnostic[]): (problem: Diagnost
   const byFile = new Map<SourceFile, SourceRange[]>();
   for (const { severity, range } of found) {
     if (severity !== "error" || range === undefined) continue;
-    const ranges = byFile.get(range.file);
-    if (ranges === undefined) byFile.set(range.file, [range]);
-    else ranges.push(range);
+    byFile.getOrInsert(range.file, []).push(range);
   }
   return ({ range }) =>
     range !== undefined &&

@@ -61,9 +61,15 @@ export class ApplyEventRecorder {
     if (event.kind !== "apply_complete" || event.deposed !== undefined) return;
     const { action, kept, unchanged, runs, skipped, skipReason } = event;
     const key = `${action} ${kept} ${unchanged} ${runs} ${skipped} ${skipReason}`;
-    if (!this.#distinct.has(key))
-      this.#distinct.set(key, { action, kept, unchanged, runs, skipped, skipReason });
-    this.#completions.set(event.subject.address, this.#distinct.get(key)!);
+    const completion = this.#distinct.getOrInsert(key, {
+      action,
+      kept,
+      unchanged,
+      runs,
+      skipped,
+      skipReason,
+    });
+    this.#completions.set(event.subject.address, completion);
   }
 
   /** Returns the status of a change while the apply is still running, or undefined if the change has not finished. */

@@ -47,7 +47,7 @@ export function bodyJson(body: HclBody, schema: BlockSchema): string {
     if (block === undefined) continue;
     const text = bodyJson(item.body, block);
     if (!isRepeated(block)) members[item.type] = text;
-    else repeated.set(item.type, [...(repeated.get(item.type) ?? []), text]);
+    else repeated.getOrInsert(item.type, []).push(text);
   }
   for (const [type, texts] of repeated) members[type] = arrayJson(texts);
   return objectJson(members);

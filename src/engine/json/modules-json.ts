@@ -103,8 +103,10 @@ export function modulesJson<T extends InstanceAddressFields>(
     const modules = getModulePath(item.address);
     for (const depth of modules.keys()) {
       const address = formatModulePath({ modules: modules.slice(0, depth + 1) });
-      const child = node.children.get(address) ?? { resources: [], children: new Map() };
-      node.children.set(address, child);
+      const child = node.children.getOrInsertComputed(address, () => ({
+        resources: [],
+        children: new Map(),
+      }));
       node = child;
     }
     node.resources.push(json(item));

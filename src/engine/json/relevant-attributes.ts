@@ -70,13 +70,11 @@ function collectModules(
     const call = caller.configuration.modules.get(name);
     if (call?.configuration === undefined) return undefined;
     const address = inModule(caller.address, withKey(`module.${name}`, key));
-    const origin = origins.get(address) ?? {
+    return origins.getOrInsert(address, {
       address,
       configuration: call.configuration,
       caller: { origin: caller, call },
-    };
-    origins.set(address, origin);
-    return origin;
+    });
   };
   for (const { address } of changes) {
     let origin: ModuleReferenceScope | undefined = root;

@@ -38,11 +38,10 @@ const changingLists = new WeakMap<readonly PlannedInstance[], Map<InstanceKey, P
  * instances may refer to the same resource.
  */
 function indexChangingInstances(instances: readonly PlannedInstance[]): Map<InstanceKey, PlannedInstance> {
-  const known = changingLists.get(instances);
-  if (known !== undefined) return known;
-  const found = new Map(instances.filter(isChanging).map((instance) => [instance.key, instance]));
-  changingLists.set(instances, found);
-  return found;
+  return changingLists.getOrInsertComputed(
+    instances,
+    () => new Map(instances.filter(isChanging).map((instance) => [instance.key, instance])),
+  );
 }
 
 /**
@@ -83,8 +82,8 @@ type PlannedInstancesByResource = ReadonlyMap<string, ReadonlyMap<InstanceKey, P
 export function indexByResource(instances: readonly PlannedInstance[]): PlannedInstancesByResource {
   const found = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const instance of instances) {
-    const resource = found.get(instance.resource) ?? new Map<InstanceKey, PlannedInstance>();
-    found.set(instance.resource, resource.set(instance.key, instance));
+    const resource = found.getOrInsertComputed(instance.resource, () => new Map());
+    resource.set(instance.key, instance);
   }
   return found;
 }

@@ -16,7 +16,7 @@ test("respects the host limit, runs every task once, and starts a host's tasks t
           window.run(`h${host}`, async () => {
             open.set(host, (open.get(host) ?? 0) + 1);
             most = Math.max(most, open.size);
-            if (!begun.has(host)) begun.set(host, turn);
+            begun.getOrInsert(host, turn);
             expect(begun.get(host)).toBe(turn);
             for (let n = 0; n <= turns; n++) await new Promise((resolve) => setImmediate(resolve));
             turn++;

@@ -31,10 +31,9 @@ export function indexPendingRemovals(
     (address) => isRead || mayCover(planning.loaded.resources.get(address)!.type.name),
   );
   const cache = getCache(planning);
-  const instances = [...removed, ...earlier].flatMap((address) => {
-    if (!cache.has(address)) cache.set(address, listRemovedInstances(planning, address));
-    return cache.get(address)!;
-  });
+  const instances = [...removed, ...earlier].flatMap((address) =>
+    cache.getOrInsertComputed(address, () => listRemovedInstances(planning, address)),
+  );
   const byHost = Map.groupBy(instances, ({ subject }) => subject.host);
   const uncovers = (one: RefreshedInstance, subject: InstanceIdentity) =>
     mayCover(one.type.name) &&

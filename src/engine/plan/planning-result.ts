@@ -214,9 +214,7 @@ function findDependantsOfReplaced(
     const { action } = instance.decision;
     if (action !== "update" && action !== "replace") continue;
     for (const other of findReferencedInstances(instance, among)) {
-      const addresses = found.get(other.subject.address) ?? [];
-      addresses.push(instance.subject.address);
-      found.set(other.subject.address, addresses);
+      found.getOrInsert(other.subject.address, []).push(instance.subject.address);
     }
   }
   for (const addresses of found.values()) addresses.sort(compareText);

@@ -79,7 +79,7 @@ function createPathResolver(realNames: readonly (RealNames | undefined)[]): Path
   const targets = new Map<string, Set<string>>();
   for (const [name, target] of realNames.flatMap((names) => Object.entries(names ?? {}))) {
     const path = removeExtraSlashes(name);
-    targets.set(path, (targets.get(path) ?? new Set<string>()).add(removeExtraSlashes(target)));
+    targets.getOrInsertComputed(path, () => new Set()).add(removeExtraSlashes(target));
   }
   return (path) => [path, ...(targets.get(path) ?? [])];
 }

@@ -64,10 +64,10 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
   const expansions = new Map<string, InstanceExpansion | undefined>();
   const getExpansion = ({ resource, module }: LoadedResource): InstanceExpansion | undefined => {
     const { address } = resource;
-    if (!expansions.has(address)) {
-      expansions.set(address, expandResource(resource, scopes.scope({}, undefined, module)).expansion);
-    }
-    return expansions.get(address);
+    return expansions.getOrInsertComputed(
+      address,
+      () => expandResource(resource, scopes.scope({}, undefined, module)).expansion,
+    );
   };
   const evaluateLogin = (address: string, key: InstanceKey): Value | undefined => {
     const resource = loaded.resources.get(address);
@@ -96,9 +96,8 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
       for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
         const { host } = getInstanceSubject(loadedResource.resource, address, key, expansion);
         if (host === undefined) continue;
-        const others = byHost.get(host);
-        if (others === undefined) byHost.set(host, [{ address, key }]);
-        else if (others.at(-1)!.address !== address) others.push({ address, key });
+        const others = byHost.getOrInsert(host, []);
+        if (others.at(-1)?.address !== address) others.push({ address, key });
       }
     }
     circuits.set(circuit, byHost);

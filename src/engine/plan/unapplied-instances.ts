@@ -39,10 +39,9 @@ export class NeverAppliedInstances {
       this.skipped.set(instance, skipped);
       values.set(address, instance.key, skipped);
     }
-    const onHosts = this.#instances.get(address) ?? new Map<string | undefined, InstanceToPlan[]>();
-    this.#instances.set(address, onHosts);
+    const onHosts = this.#instances.getOrInsertComputed(address, () => new Map());
     const { host } = instance.subject;
-    if (onHosts.get(host)?.push(instance) === undefined) onHosts.set(host, [instance]);
+    onHosts.getOrInsert(host, []).push(instance);
   }
 
   all(): readonly InstanceToPlan[] {

@@ -175,8 +175,7 @@ export class ProcedureRun {
       // A host must not be drained if a failure elsewhere already prevents its return to service.
       const needed = this.#entered.has(key) ? [] : window.after[0]!.loaded!.allPredecessors;
       if (skipIfBlocked(context, instance, needed)) return false;
-      if (!this.#entered.has(key)) this.#entered.set(key, this.#runBeforeActions(context, window));
-      await this.#entered.get(key);
+      await this.#entered.getOrInsertComputed(key, () => this.#runBeforeActions(context, window));
     }
     return true;
   }

@@ -97,12 +97,11 @@ export function createSelection(
     isPartial: true,
     includes(resource, subject) {
       const candidate = byResource.get(resource) ?? createCandidate(resource, loaded);
-      const instance = seen.get(subject.address) ?? {
+      const instance = seen.getOrInsertComputed(subject.address, () => ({
         candidate,
         subject,
         chosen: isChosen(candidate, subject),
-      };
-      seen.set(subject.address, instance);
+      }));
       return instance.chosen;
     },
     unknownNames: () => checkSelectionNames(names, candidates, [...seen.values()], inventory),

@@ -79,8 +79,7 @@ function createCachingReader<T>(read: (scanner: JsonScanner) => T): (scanner: Js
     if (previous !== undefined && scanner.skipIfEqual(previous.source)) return previous.result;
     const hasDelimiters = ["array", "string"].includes(scanner.kind());
     const source = scanner.validated();
-    const result = results.get(source) ?? read(new JsonScanner(source));
-    results.set(source, result);
+    const result = results.getOrInsertComputed(source, () => read(new JsonScanner(source)));
     if (hasDelimiters && Buffer.byteLength(source) === source.length) previous = { source, result };
     return result;
   };

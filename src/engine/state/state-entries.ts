@@ -29,7 +29,7 @@ export function listStateEntries(
       [...(creating?.instances.keys() ?? [])].map((key) => [key, [] as StateInstance[]]),
     );
     for (const object of [...(stored?.instances.values() ?? []), ...(stored?.deposed?.values() ?? [])])
-      objects.set(object.key, [...(objects.get(object.key) ?? []), object]);
+      objects.getOrInsert(object.key, []).push(object);
     return [...objects].map(([key, own]) => ({
       module,
       type,

@@ -150,11 +150,13 @@ export class MutableState {
   /** Adds or replaces an instance. A deposed object is stored separately and does not replace the current object. */
   put(type: string, name: string, instance: StateInstance, module = ""): void {
     const address = resourceAddress({ module, type, name });
-    let resource = this.#resources.get(address);
-    if (resource === undefined) {
-      resource = { module, type, name, instances: new Map(), deposed: new Map() };
-      this.#resources.set(address, resource);
-    }
+    const resource = this.#resources.getOrInsertComputed(address, () => ({
+      module,
+      type,
+      name,
+      instances: new Map(),
+      deposed: new Map(),
+    }));
     if (instance.deposed === undefined) resource.instances.set(instance.key, instance);
     else resource.deposed.set(instance.deposed, instance);
   }

@@ -20,7 +20,7 @@ export function createDependencyResolver(
     known.add(address);
     if (!address.startsWith("module.")) continue;
     const name = withoutModuleKeys(address);
-    inModules.set(name, [...(inModules.get(name) ?? []), address]);
+    inModules.getOrInsert(name, []).push(address);
   }
   return (resource, dependency) => {
     if (!dependency.startsWith("module.")) return known.has(dependency) ? [dependency] : [];

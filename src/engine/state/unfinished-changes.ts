@@ -36,13 +36,17 @@ export class UnfinishedChanges {
 
   begin(type: string, name: string, instance: StateInstance, module = ""): void {
     const address = resourceAddress({ module, type, name });
-    const resource = this.#resources.get(address) ?? { module, type, name, instances: new Map() };
+    const resource = this.#resources.getOrInsertComputed(address, () => ({
+      module,
+      type,
+      name,
+      instances: new Map(),
+    }));
     resource.instances.set(instance.key, instance);
-    this.#resources.set(address, resource);
   }
 
   beginUpdate(resource: string, key: InstanceKey): void {
-    this.#updates.set(resource, (this.#updates.get(resource) ?? new Set()).add(key));
+    this.#updates.getOrInsertComputed(resource, () => new Set()).add(key);
   }
 
   isUpdating(resource: string, key: InstanceKey): boolean {

@@ -212,9 +212,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
       const sessions = new Map<string, Session>();
       const pool = (login: SshLoginSettings): Session => {
         const key = JSON.stringify(login);
-        const known = sessions.get(key) ?? session(login);
-        sessions.set(key, known);
-        return known;
+        return sessions.getOrInsertComputed(key, () => session(login));
       };
       return createProvider({
         kinds: memoryKinds,

@@ -179,7 +179,7 @@ function addWork(work: StageWork, instance: PlannedInstance, shard: string): voi
   // The target of `run_on` may have a name that no other instance uses for the same machine.
   work.mayShareMachine ||= instance.loaded?.resource.origin?.runOn !== undefined;
   for (const machine of listInstanceMachines(instance)) {
-    if (!work.machines.has(machine)) work.machines.set(machine, shard);
+    work.machines.getOrInsert(machine, shard);
     work.mayShareMachine ||= work.machines.get(machine) !== shard;
   }
 }

@@ -27,8 +27,7 @@ export class ExportCollector {
   constructor(needs: ReadonlyMap<string, ShardNeeds>) {
     for (const [shard, { imports, machines }] of needs) {
       for (const name of imports) if (name !== "machines") this.#lists.set(name, []);
-      for (const machine of machines)
-        this.#visitors.set(machine, [...(this.#visitors.get(machine) ?? []), shard]);
+      for (const machine of machines) this.#visitors.getOrInsert(machine, []).push(shard);
       this.#onMachines.set(shard, []);
     }
   }

@@ -75,9 +75,8 @@ export class HostFolder {
   }
 
   #addMachine(machine: string, shard: string): void {
-    const first = this.#shardOfMachine.get(machine);
-    if (first === undefined) this.#shardOfMachine.set(machine, shard);
-    else if (first !== shard) this.#sharedMachines.add(machine);
+    const first = this.#shardOfMachine.getOrInsert(machine, shard);
+    if (first !== shard) this.#sharedMachines.add(machine);
   }
 
   /**

@@ -54,10 +54,7 @@ export function sweepParentDirectories(paths: readonly string[]): Script {
   const familiesByDirectory = new Map<string, string[]>();
   for (const path of paths) {
     const directory = path.slice(0, path.lastIndexOf("/"));
-    familiesByDirectory.set(directory, [
-      ...(familiesByDirectory.get(directory) ?? []),
-      temporaryFamily(path),
-    ]);
+    familiesByDirectory.getOrInsert(directory, []).push(temporaryFamily(path));
   }
   return sweepDirectories(
     [...familiesByDirectory].map(([directory, families]) => [directory, families.join(" ")]),

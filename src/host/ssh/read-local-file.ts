@@ -21,12 +21,9 @@ const pending = new Map<string, Promise<string>>();
  * @throws the file system's error if the file cannot be read
  */
 export function readText(path: string): Promise<string> {
-  if (!pending.has(path))
-    pending.set(
-      path,
-      limitReads(readWithRetries, path).finally(() => pending.delete(path)),
-    );
-  return pending.get(path)!;
+  return pending.getOrInsertComputed(path, () =>
+    limitReads(readWithRetries, path).finally(() => pending.delete(path)),
+  );
 }
 
 async function readWithRetries(path: string): Promise<string> {

@@ -126,13 +126,11 @@ export function createSessionPool(
       execCommand ?? proxyCommand,
       sshConfigFile,
     ]);
-    if (!servers.has(key))
-      servers.set(key, {
-        ...createServerState(),
-        passphrases,
-        moved: restored.size === 0 ? undefined : restored.get(hashRoute(key)),
-      });
-    return servers.get(key)!;
+    return servers.getOrInsertComputed(key, () => ({
+      ...createServerState(),
+      passphrases,
+      moved: restored.size === 0 ? undefined : restored.get(hashRoute(key)),
+    }));
   };
   const createTraced = (login: SshLoginSettings): HostSession => {
     if (trace === undefined)
@@ -162,9 +160,7 @@ export function createSessionPool(
         requested.become && requested.becomePassword === undefined && becomePassword !== undefined;
       const login = needsPassword ? { ...requested, becomePassword } : requested;
       const key = connectionKey(login);
-      const session = sessions.get(key) ?? create(login);
-      sessions.set(key, session);
-      return session;
+      return sessions.getOrInsertComputed(key, () => create(login));
     },
     listSshdChanges: () =>
       new Map(

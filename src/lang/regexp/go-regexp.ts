@@ -98,7 +98,7 @@ function wrapRegExp(regExp: RE2JS, names: ReadonlyMap<string, string>): GoRegExp
     groupNames[group - 1] = names.get(name) ?? name;
   const positions = new Map<string, number[]>();
   for (const [position, name] of groupNames.entries())
-    if (name !== undefined) positions.set(name, [...(positions.get(name) ?? []), position]);
+    if (name !== undefined) positions.getOrInsert(name, []).push(position);
   return {
     groupNames,
     test: (text) => regExp.matcher(text).find(),

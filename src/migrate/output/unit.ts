@@ -135,8 +135,7 @@ export class Unit {
     const isTrivial = shape === undefined ? cannotFail(value) : ["true", "false", "null"].includes(source);
     if (isTrivial || dependsOnItem(value) || dependsOnChange(value)) return value;
     const key = `${wanted} ${source}`;
-    const name = this.#localsBySource.get(key) ?? this.#claimLocalName(wanted);
-    this.#localsBySource.set(key, name);
+    const name = this.#localsBySource.getOrInsertComputed(key, () => this.#claimLocalName(wanted));
     if (!this.locals.has(name)) this.locals.set(name, { value, comments });
     return { ...description, source: `local.${name}` };
   }

@@ -64,15 +64,13 @@ function inheritLayer(earlier: Frame, layer: Layer, applies: Expr): Layer {
  */
 function copyBinding(name: string, binding: Binding, from: Unit, to: Unit, hasOtherHosts = false): Binding {
   const copies = new Map<string, string>();
-  const copyLocal = (local: string, value: Expr): string => {
-    if (!copies.has(local)) {
+  const copyLocal = (local: string, value: Expr): string =>
+    copies.getOrInsertComputed(local, () => {
       const isPartial =
         hasOtherHosts && (from.mentions(value, /\bhost\.(vars|facts)/) || from.dependsOnSteps(value));
       const copy = rewrite(value, from, "host", copyLocal);
-      copies.set(local, to.defineLocal(local, isPartial ? firstValid(copy, null) : copy).source);
-    }
-    return copies.get(local)!;
-  };
+      return to.defineLocal(local, isPartial ? firstValid(copy, null) : copy).source;
+    });
   const { value, defined, ran, mayFail, presumed } = exportBinding(name, binding, from, to);
   const copy = (expr: Expr) => rewrite(expr, from, "host", copyLocal);
   return { value: copy(value), defined: copy(defined), ran: ran && copy(ran), mayFail, presumed };

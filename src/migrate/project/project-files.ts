@@ -142,9 +142,7 @@ export class ProjectFiles {
       abandon(
         `${this.name(path)} is encrypted with Ansible Vault. Only files of variables may be encrypted.`,
       );
-    const node = this.#parsed.get(path) ?? parseYaml(this.readText(path), this.name(path));
-    this.#parsed.set(path, node);
-    return node;
+    return this.#parsed.getOrInsertComputed(path, () => parseYaml(this.readText(path), this.name(path)));
   }
 
   /** Parses an encrypted YAML file. Nothing but the names of its variables may reach the output. */

@@ -110,9 +110,7 @@ export class Project {
       abandon(
         `The role ${name} was not found inside the project. Pass the directory that contains it with -roles-path.`,
       );
-    const role = this.#roles.get(directory) ?? loadRole(this.files, directory);
-    this.#roles.set(directory, role);
-    return role;
+    return this.#roles.getOrInsertComputed(directory, () => loadRole(this.files, directory));
   }
 
   findRoleDirectory(name: string, play: Play, parent?: Pick<Role, "collection" | "directory">) {
@@ -159,15 +157,13 @@ export class Project {
     const directory = dirname(path);
     const isRelevant = (file: string) =>
       /\.(ya?ml|j2)$/.test(file) && !relative(directory, file).split(sep).includes("roles");
-    const text =
-      this.#playbookTexts.get(directory) ??
+    return this.#playbookTexts.getOrInsertComputed(directory, () =>
       this.files
         .list(directory)
         .filter(isRelevant)
         .map((file) => this.files.read(file).toString())
-        .join("\n");
-    this.#playbookTexts.set(directory, text);
-    return text;
+        .join("\n"),
+    );
   }
 
   #createExamplePlay(directory: string): Play {

@@ -103,7 +103,7 @@ export function parseYaml(text: string, name: string): YamlNode {
         if (key.value !== "<<") entries.set(String(readScalar(key)), child);
         else
           for (const [merged, one] of listItems(child).flatMap((part) => [...getEntries(part)]))
-            if (!entries.has(merged)) entries.set(merged, one);
+            entries.getOrInsert(merged, one);
       }
       return { ...at, kind: "map", entries, endLine: end() };
     }

@@ -13,8 +13,10 @@ export function markPlaceholders({ plays, modules, outcomes }: Run): void {
       if (quoted === undefined) continue;
       const key = `local.${name} of ${unit.directory || unit.name}`;
       const reason = quoted.slice(1, -1).replace(/\\(.)/g, "$1");
-      const placeholder = outcomes.placeholders.get(key) ?? { reason, tasks: new Set() };
-      outcomes.placeholders.set(key, placeholder);
+      const placeholder = outcomes.placeholders.getOrInsertComputed(key, () => ({
+        reason,
+        tasks: new Set(),
+      }));
       for (const task of listTasks()) {
         placeholder.tasks.add(task);
         outcomes.differ(task, "manual-value", `It uses local.${name}.`);

@@ -31,15 +31,14 @@ export class Outcomes {
   }
 
   record(task: YamlNode, owner: string, status: Status, reason?: string): Outcome {
-    const outcome = this.#byTask.get(task) ?? {
+    const outcome = this.#byTask.getOrInsertComputed(task, () => ({
       task,
       owner,
       status,
       reason,
       differences: new Map(),
       steps: new Set(),
-    };
-    this.#byTask.set(task, outcome);
+    }));
     if (severity.indexOf(status) > severity.indexOf(outcome.status))
       Object.assign(outcome, { status, reason });
     return outcome;
@@ -51,8 +50,7 @@ export class Outcomes {
     if (outcome === undefined || outcome.status === "manual") return;
     const status = name === "manual-value" ? "placeholder" : "different";
     const { differences } = this.record(task, outcome.owner, status);
-    const sentences = differences.get(name) ?? new Set<string>();
+    const sentences = differences.getOrInsertComputed(name, () => new Set());
     if (detail !== "") sentences.add(detail);
-    differences.set(name, sentences);
   }
 }

@@ -68,13 +68,12 @@ const hostLogins = new WeakMap<object, readonly PlainObject[]>();
 function listHostLogins({ run: { inventory }, play }: Frame, ofAllHosts: boolean): readonly PlainObject[] {
   if (inventory === undefined) return [{}];
   const key = ofAllHosts ? inventory : play;
-  if (!hostLogins.has(key)) {
+  return hostLogins.getOrInsertComputed(key, () => {
     const names = ofAllHosts ? [...inventory.hosts.keys()] : play.hostNames;
     const logins = names.map((name) => inventory.hosts.get(name)!.login);
     const distinct = new Map(logins.map((one) => [Object.entries(one).join(), one]));
-    hostLogins.set(key, distinct.size > 0 ? [...distinct.values()] : [{}]);
-  }
-  return hostLogins.get(key)!;
+    return distinct.size > 0 ? [...distinct.values()] : [{}];
+  });
 }
 
 /** Returns the inventory variables that Ansible prefers to a task's keywords, and that may have other values. */

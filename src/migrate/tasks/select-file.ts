@@ -194,7 +194,7 @@ export function selectFile(frame: Frame, folder: Folder, terms: YamlNode): FileS
       if (found.size === 0) continue;
       isCertain = known !== undefined;
       names.push(isCertain ? literal(String(known)) : name);
-      for (const [one, path] of found) if (!candidates.has(one)) candidates.set(one, path);
+      for (const [one, path] of found) candidates.getOrInsert(one, path);
     }
   }
   // Ansible skips a name that uses an undefined variable.

@@ -85,14 +85,12 @@ function isMissing(frame: Frame, name: string): boolean {
 /** Returns the input variable for a name, and declares it if necessary. */
 export function getInput(frame: Frame, name: string): Input {
   const { unit } = frame.body;
-  const input = unit.inputs.get(name) ?? {
+  return unit.inputs.getOrInsertComputed(name, () => ({
     name: toInputName(name),
     type: "any",
     isRequired: isMissing(frame, name),
     ...reservedInputs.get(name),
-  };
-  unit.inputs.set(name, input);
-  return input;
+  }));
 }
 
 function bindInput(input: Input): Binding {

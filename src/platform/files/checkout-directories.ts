@@ -43,8 +43,7 @@ const resolvedInHomes = new Map<string, readonly string[]>();
  * differ, and OpenSSH uses the latter.
  */
 function resolveInHomes(name: string): readonly string[] {
-  const paths =
-    resolvedInHomes.get(name) ??
+  return resolvedInHomes.getOrInsertComputed(name, () =>
     [homedir, () => userInfo().homedir].flatMap((home) => {
       try {
         return resolvePath(join(home(), name)).target;
@@ -52,7 +51,6 @@ function resolveInHomes(name: string): readonly string[] {
         // The user has no passwd entry, or cannot access the directory.
         return [];
       }
-    });
-  resolvedInHomes.set(name, paths);
-  return paths;
+    }),
+  );
 }

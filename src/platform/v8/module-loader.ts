@@ -41,8 +41,7 @@ export function createModuleLoader(
   const modules = new Map<string, unknown>([["src/platform/v8/flags.ts", flags]]);
 
   function load(id: string): unknown {
-    if (!modules.has(id)) modules.set(id, evaluate(id));
-    return modules.get(id);
+    return modules.getOrInsertComputed(id, () => evaluate(id));
   }
 
   function evaluate(id: string): unknown {

@@ -108,8 +108,7 @@ export function takeRecords(
       position = contentStart;
     } else {
       position = find(contentStart);
-      if (!contents.has(name)) contents.set(name, []);
-      contents.get(name)!.push(stdout.subarray(contentStart, position));
+      contents.getOrInsert(name, []).push(stdout.subarray(contentStart, position));
     }
   }
   return { records, rest: stdout.subarray(position) };

@@ -39,8 +39,10 @@ export function createTokenPool(
   const shared = new Map<string, { readonly issued: Promise<IssuedToken>; users: number }>();
   return (connection, login) => {
     const key = JSON.stringify([connection, login]);
-    const entry = shared.get(key) ?? { issued: logIn(connection, login, signal), users: 0 };
-    shared.set(key, entry);
+    const entry = shared.getOrInsertComputed(key, () => ({
+      issued: logIn(connection, login, signal),
+      users: 0,
+    }));
     entry.users++;
     return {
       token: entry.issued.then(({ token }) => token),

@@ -51,8 +51,7 @@ export function listSuperusers(sections: Sections): readonly SurveyedSuperuser[]
     const roles = new Map((members.get("") ?? []).map(([, name]) => [decode(name), ""]));
     // The iteration also visits the entries that it adds.
     for (const role of roles.keys())
-      for (const [, name] of members.get(role) ?? [])
-        if (!roles.has(decode(name))) roles.set(decode(name), role);
+      for (const [, name] of members.get(role) ?? []) roles.getOrInsert(decode(name), role);
     return roles.size === 0 ? common : [...roles].map(([name, role]) => ({ ...common, name, role }));
   });
 }

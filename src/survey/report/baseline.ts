@@ -106,7 +106,7 @@ export function createBaselineComparison({
         status: isAccepted ? "accepted" : versions ? "changed" : "new",
       });
       // The parsed copy has its own strings. A substring would keep the host's whole response in memory.
-      return shared.get(key) ?? shared.set(key, JSON.parse(key)).get(key)!;
+      return shared.getOrInsertComputed(key, () => JSON.parse(key));
     });
   };
 }
@@ -118,7 +118,7 @@ export function acceptFindings(baseline: Baseline, surveys: readonly HostFinding
   const add = (host: string, findings: readonly AcceptedFinding[]): void => {
     for (const finding of findings) {
       const key = formatFinding(finding);
-      (entries.get(key) ?? entries.set(key, { finding, hosts: [] }).get(key)!).hosts.push(host);
+      entries.getOrInsertComputed(key, () => ({ finding, hosts: [] })).hosts.push(host);
     }
   };
   for (const { hosts, findings } of baseline.accepted)

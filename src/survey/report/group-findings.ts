@@ -50,8 +50,7 @@ export function groupFindings(surveys: readonly HostFindings[]): readonly Findin
 function groupByCircuit<Item extends Pick<Occurrence, "survey">>(items: readonly Item[]) {
   const groups = new Map<string, Item[]>();
   for (const item of items)
-    for (const circuit of item.survey.circuits)
-      (groups.get(circuit) ?? groups.set(circuit, []).get(circuit)!).push(item);
+    for (const circuit of item.survey.circuits) groups.getOrInsert(circuit, []).push(item);
   return groups;
 }
 

@@ -28,10 +28,9 @@ export class StringSearchTrie {
     let level = this.#roots;
     for (let size = this.#minLength; ; size *= 2) {
       const prefix = string.slice(0, size);
-      const node = level.get(prefix) ?? { byLength: new Map(), children: new Map() };
-      level.set(prefix, node);
+      const node = level.getOrInsertComputed(prefix, () => ({ byLength: new Map(), children: new Map() }));
       if (string.length < 2 * size) {
-        node.byLength.set(string.length, (node.byLength.get(string.length) ?? new Set()).add(string));
+        node.byLength.getOrInsertComputed(string.length, () => new Set()).add(string);
         return;
       }
       level = node.children;

@@ -20,7 +20,7 @@ export function medians(samples: readonly Sample[]): readonly Row[] {
   const groups = new Map<string, Sample[]>();
   for (const sample of samples) {
     const key = [sample.size, sample.delay, sample.scenario, sample.tool].join();
-    groups.set(key, [...(groups.get(key) ?? []), sample]);
+    groups.getOrInsert(key, []).push(sample);
   }
   return [...groups.values()].map((group) => {
     const of = (figure: keyof Cost) => median(group.map((sample) => sample[figure]));

@@ -73,8 +73,7 @@ function guardWrites(pool: SessionPool, allows: () => boolean): SessionPool {
   return withOverrides(pool, {
     session(login) {
       const session = pool.session(login);
-      if (!known.has(session)) known.set(session, guarded(session));
-      return known.get(session)!;
+      return known.getOrInsertComputed(session, () => guarded(session));
     },
   });
 }

@@ -81,13 +81,11 @@ async function apply(steps: readonly string[], options: Options = {}) {
   const noting = new Map<Session, Session>();
   const session = (login: SshLoginSettings): Session => {
     const own = sessions.session(login);
-    if (!noting.has(own))
-      noting.set(own, {
-        ...own,
-        put: (request) => note([request]) ?? own.put(request),
-        putNew: (files, link) => note(files) ?? own.putNew(files, link),
-      });
-    return noting.get(own)!;
+    return noting.getOrInsertComputed(own, () => ({
+      ...own,
+      put: (request) => note([request]) ?? own.put(request),
+      putNew: (files, link) => note(files) ?? own.putNew(files, link),
+    }));
   };
   const { stepBatches, ...plain } = createProvider({
     sessions: { ...sessions, session },

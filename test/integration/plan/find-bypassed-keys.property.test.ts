@@ -76,7 +76,7 @@ function normalize(result: unknown): string {
     1,
   );
   return text.replace(/conn3x-project-\w+/g, "").replace(/\b[0-9a-f]{16}\b/g, (found) => {
-    if (!revisions.has(found)) revisions.set(found, revisions.size);
+    revisions.getOrInsert(found, revisions.size);
     return `revision ${revisions.get(found)}`;
   });
 }

@@ -25,7 +25,7 @@ const indexTables = once(() => {
     const [, names = "", description = ""] = /^\| (.+?) \| (.+?) \|/.exec(line) ?? [];
     for (const [, name] of names.matchAll(/`([\w.]+?)(?:\.[A-Z]+[\w.]*| "NAME")?`/g))
       for (const key of [`${title}/${name}`, `${section}/${name}`])
-        if (!descriptions.has(key)) descriptions.set(key, description);
+        descriptions.getOrInsert(key, description);
   }
   return descriptions;
 });

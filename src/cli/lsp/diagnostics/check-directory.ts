@@ -35,8 +35,8 @@ export async function checkWorkingDirectory(isSuperseded: () => boolean): Promis
     if (ignored.includes(diagnostic.code)) continue;
     for (const place of findPlaces(diagnostic, validated.configuration.files)) {
       const { name, text } = place.file;
-      if (!result.has(name)) result.set(name, { text, problems: [] });
-      result.get(name)!.problems.push(softenRefusal(toProblem(diagnostic, place)));
+      const { problems } = result.getOrInsert(name, { text, problems: [] });
+      problems.push(softenRefusal(toProblem(diagnostic, place)));
     }
   }
   return result;

@@ -48,13 +48,9 @@ export class ModuleIndex {
   }
 
   #read(directory: string): ReadonlyMap<string, readonly Declaration[]> {
-    if (!this.#modules.has(directory)) {
+    return this.#modules.getOrInsertComputed(directory, () => {
       const declarations = listModuleDeclarations(this.workspace, directory);
-      this.#modules.set(
-        directory,
-        Map.groupBy(declarations, ({ name }) => name),
-      );
-    }
-    return this.#modules.get(directory)!;
+      return Map.groupBy(declarations, ({ name }) => name);
+    });
   }
 }

@@ -110,7 +110,7 @@ const indexEditsByPath = memoize(
             starts.add(getPosition(steps, other)).add(getPosition(steps, other) - 1);
         const parts = removeExtraSlashes(spell(inlined)).split("/");
         for (const key of parts.map((_, i) => parts.slice(0, i + 1).join("/") || "/"))
-          index.set(key, (index.get(key) ?? new Set()).add(step));
+          index.getOrInsertComputed(key, () => new Set()).add(step);
       }
     }
     return index;

@@ -23,7 +23,7 @@ export function withCircuitBarriers(
   if (ranks.size < 2) return groups;
   const barriers = new Map<string, Set<string>>();
   const join = (name: string, after: string) =>
-    barriers.set(name, (barriers.get(name) ?? new Set<string>()).add(after));
+    barriers.getOrInsertComputed(name, () => new Set()).add(after);
   const turns = new HostTurns<{ readonly circuit: string; readonly partition: string }>();
   const ordered = groups.map((group) => {
     const gates = new Set<string>();
@@ -102,8 +102,7 @@ class HostTurns<T> {
 
   add(host: string | undefined, rank: number | undefined, circuit: string, value: T): void {
     if (rank === undefined) return;
-    if (!this.#hosts.has(host)) this.#hosts.set(host, new Map());
-    this.#hosts.get(host)!.set(circuit, { rank, value });
+    this.#hosts.getOrInsertComputed(host, () => new Map()).set(circuit, { rank, value });
   }
 
   /** Yields the values of each pair of circuits that directly follow each other on a host. */

@@ -17,7 +17,7 @@ export const listCircuitSequences = (loaded: LoadedConfiguration): readonly (rea
       const hosts = getInventory(loaded).circuits.get(name)?.keys() ?? [
         `${module.address} ${file.text.slice(start, end)}`,
       ];
-      for (const host of hosts) if (byHost.get(host)?.push(name) === undefined) byHost.set(host, [name]);
+      for (const host of hosts) byHost.getOrInsert(host, []).push(name);
     }
     return [...new Map([...byHost.values()].map((names) => [names.join(), names])).values()];
   });

@@ -63,11 +63,9 @@ const inventories = new WeakMap<LoadedConfiguration, Inventory>();
  * host validation reports them.
  */
 export function getInventory(loaded: LoadedConfiguration): Inventory {
-  const inventory =
-    inventories.get(loaded) ??
-    oncePerRun(loaded.evalContext.runCache, "inventory", () => evaluateInventory(loaded));
-  inventories.set(loaded, inventory);
-  return inventory;
+  return inventories.getOrInsertComputed(loaded, () =>
+    oncePerRun(loaded.evalContext.runCache, "inventory", () => evaluateInventory(loaded)),
+  );
 }
 
 /** Returns the compiled hosts of a circuit, given its full name. Returns undefined if it has none. */

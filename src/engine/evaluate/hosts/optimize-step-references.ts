@@ -29,13 +29,11 @@ const rewrittenExpressions = new WeakMap<Expression, Expression>();
  * Replaces the generated `for` expressions that scan a step's instances on all hosts with faster lookups by host name.
  */
 export function toDirectLookups(expression: Expression): Expression {
-  const found =
-    rewrittenExpressions.get(expression) ??
+  return rewrittenExpressions.getOrInsertComputed(expression, () =>
     rewriteExpression(expression, (inner) =>
       inner.kind === "meant" ? toDirectLookups(inner.meaning) : undefined,
-    );
-  rewrittenExpressions.set(expression, found);
-  return found;
+    ),
+  );
 }
 
 /**

@@ -246,6 +246,6 @@ class HostValidator {
   }
 
   #markUnusable(name: string, setting: string): void {
-    this.unusable.set(name, (this.unusable.get(name) ?? new Set<string>()).add(setting));
+    this.unusable.getOrInsertComputed(name, () => new Set()).add(setting);
   }
 }

@@ -73,9 +73,10 @@ export function createRootModule(
     { address, directory, caller }: Pick<ModuleInstance, "address" | "directory" | "caller">,
     called: Configuration,
   ): ModuleInstance => {
-    const resources =
-      resourcesByConfiguration.get(called) ?? new Set(called.resources.map((resource) => resource.address));
-    resourcesByConfiguration.set(called, resources);
+    const resources = resourcesByConfiguration.getOrInsertComputed(
+      called,
+      () => new Set(called.resources.map((resource) => resource.address)),
+    );
     const known = new Map<string, ModuleCallInstances | undefined>();
     const expanding = new Set<string>();
     const module: ModuleInstance = {

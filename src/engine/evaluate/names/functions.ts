@@ -63,8 +63,9 @@ function wrapProviderFunction(
       const key = args.every(isWhollyKnown)
         ? jsonText(args.map((arg) => toJson(arg, dynamicType)))
         : args.map(valueKey).join();
-      const result = results.get(key) ?? callProviderFunction(providerFunction, args, directory, decrypts);
-      results.set(key, result);
+      const result = results.getOrInsertComputed(key, () =>
+        callProviderFunction(providerFunction, args, directory, decrypts),
+      );
       return providerFunction.preview === undefined || "error" in result
         ? result
         : withMark(result, "sensitive");

@@ -275,9 +275,7 @@ const referenceCache = new WeakMap<Expression, readonly ExpressionReference[]>()
 
 /** Returns the references in an expression, using a cache. */
 export function cachedReferences(expression: Expression): readonly ExpressionReference[] {
-  const found = referenceCache.get(expression) ?? findReferences(expression);
-  referenceCache.set(expression, found);
-  return found;
+  return referenceCache.getOrInsertComputed(expression, () => findReferences(expression));
 }
 
 function classifyReferences(expression: Expression, module: ModuleInstance) {

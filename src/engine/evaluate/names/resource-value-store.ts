@@ -87,10 +87,9 @@ export class ResourceValueStore implements ResourceValueReader {
     const known = this.#resources.get(address);
     if (known === undefined || host === undefined) return unknownValue(dynamicType);
     known.onHosts ??= new Map();
-    const value =
-      known.onHosts.get(host) ?? combineByOwnKey(known, groupKeysByHost(known.expansion).get(host) ?? []);
-    known.onHosts.set(host, value);
-    return value;
+    return known.onHosts.getOrInsertComputed(host, () =>
+      combineByOwnKey(known, groupKeysByHost(known.expansion).get(host) ?? []),
+    );
   }
 
   byOwnKey(address: string): Value {

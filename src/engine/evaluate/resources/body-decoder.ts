@@ -98,7 +98,7 @@ export function createBodyDecoder(
       else problems.push(unexpectedAttribute(item, schema));
     } else if (isRepeated(schema, item)) {
       const part = createBlockPart(item, schema, createNestedDecoder, problems);
-      if (part !== undefined) repeated.set(part.type, [...(repeated.get(part.type) ?? []), part]);
+      if (part !== undefined) repeated.getOrInsert(part.type, []).push(part);
     } else if (!Object.hasOwn(schema.blocks, item.type)) {
       problems.push(unexpectedBlock(item, schema));
     } else if (blocks.has(item.type)) {

@@ -59,8 +59,7 @@ export class CachingEvaluator {
     const ssh = decoder.blocks.get("ssh");
     if (ssh === undefined) return { fields: [], logins: undefined };
     const [bySyntax, syntax] = [this.#getLogins(module), formatSyntax(ssh)];
-    if (!bySyntax.has(syntax)) bySyntax.set(syntax, new WeakMap());
-    return { fields: [], logins: bySyntax.get(syntax) };
+    return { fields: [], logins: bySyntax.getOrInsertComputed(syntax, () => new WeakMap()) };
   });
 
   constructor(scopes: ScopeFactory) {

@@ -92,8 +92,7 @@ function listKeysOnHosts(
   const { entries } = expansion;
   const cache = getOwnedKeysCache(shard);
   const isOwned = (key: string) => shard.ownsHost((getHostKey(expansion, key) ?? parseHostKey(key))?.host);
-  if (!cache.has(entries)) cache.set(entries, new Set([...entries.keys()].filter(isOwned)));
-  return cache.get(entries)!;
+  return cache.getOrInsertComputed(entries, () => new Set([...entries.keys()].filter(isOwned)));
 }
 
 /**

@@ -66,18 +66,15 @@ function indexChanges(changes: readonly PlannedChange[]): ChangesByResource {
   const index = new Map<string, ResourceChanges>();
   for (const change of changes) {
     const resource = getResourceAddress(change);
-    const instances: ResourceChanges = index.get(resource) ?? {
+    const instances: ResourceChanges = index.getOrInsertComputed(resource, () => ({
       all: [],
       byLocation: new Map(),
       circuits: new Set(),
-    };
-    index.set(resource, instances);
+    }));
     instances.all.push(change);
     instances.circuits.add(change.circuit);
     const location = locationKey(change);
-    const others = instances.byLocation.get(location);
-    if (others === undefined) instances.byLocation.set(location, [change]);
-    else others.push(change);
+    instances.byLocation.getOrInsert(location, []).push(change);
   }
   return index;
 }

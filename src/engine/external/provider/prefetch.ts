@@ -168,9 +168,7 @@ async function buildPrefetchIndex(
       preparedLength += stored.attributes.length;
       if (preparedLength <= maxPreparedLength) prepareUpgradedState(value, schemaType(schema));
     }
-    const others = members.get(group);
-    if (others === undefined) members.set(group, [{ key, request }]);
-    else others.push({ key, request });
+    members.getOrInsert(group, []).push({ key, request });
   }
   return { groups, members, logins };
 }

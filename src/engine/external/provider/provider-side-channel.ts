@@ -193,9 +193,7 @@ export function createProviderLog(
     if (machine !== undefined) machines.set(getHostIdentity(getSshBlock(object)), machine);
   };
   const addEntry = (prior: string, entry: RecordedPlanDecision): void => {
-    const others = entries.get(prior);
-    if (others === undefined) entries.set(prior, [entry]);
-    else others.push(entry);
+    entries.getOrInsert(prior, []).push(entry);
   };
   for (const { prior, planned, decision } of saved.decisions)
     addEntry(prior, { planned, decision: deserializeDecision(decision) });

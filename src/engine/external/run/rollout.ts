@@ -159,8 +159,7 @@ function findCircuitDependencies(source: RolloutConfiguration): (circuit: string
   for (const [address, { allPredecessors }] of configured.resources) {
     const circuit = circuitOf(address);
     if (circuit === undefined) continue;
-    const others = before.get(circuit) ?? new Set();
-    before.set(circuit, others);
+    const others = before.getOrInsertComputed(circuit, () => new Set());
     for (const other of allPredecessors.filter((one) => !isSharedFacts(one, source)).map(circuitOf))
       if (other !== undefined && other !== circuit) others.add(other);
   }

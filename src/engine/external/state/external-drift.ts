@@ -226,8 +226,8 @@ function groupRefreshedInstances(
     if (instance.deposed !== undefined) continue;
     const refreshed = buildRefreshedInstance(instance, context);
     if (refreshed === undefined) continue;
-    const resource = all.get(instance.resource) ?? new Map<InstanceKey, RefreshedInstance>();
-    all.set(instance.resource, resource.set(instance.key, refreshed));
+    const resource = all.getOrInsertComputed(instance.resource, () => new Map());
+    resource.set(instance.key, refreshed);
   }
   return all;
 }

@@ -173,7 +173,7 @@ class MachineUsers {
   readonly #shared = new Set<string>();
 
   add(machine: string, host: string): void {
-    if (this.#hosts.get(machine)?.add(host) === undefined) this.#hosts.set(machine, new Set([host]));
+    this.#hosts.getOrInsertComputed(machine, () => new Set()).add(host);
   }
 
   /** Records a use that concerns every host on the machine, such as that of a selected or delegated instance. */

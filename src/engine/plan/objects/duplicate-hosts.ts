@@ -30,9 +30,12 @@ export function findDuplicateHosts(instances: readonly PlannedInstance[]): reado
     const endpoint = getEndpoint(ssh);
     if (circuit === undefined || host === undefined || endpoint === undefined) continue;
     const key = JSON.stringify([circuit, getHostIdentity(ssh)]);
-    const found = endpoints.get(key) ?? { endpoint: endpoint, circuit, names: new Set() };
+    const found = endpoints.getOrInsertComputed(key, () => ({
+      endpoint: endpoint,
+      circuit,
+      names: new Set(),
+    }));
     found.names.add(host);
-    endpoints.set(key, found);
   }
   return [...endpoints.values()].filter(({ names }) => names.size > 1).map(duplicateHostWarning);
 }

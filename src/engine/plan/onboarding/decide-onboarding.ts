@@ -139,12 +139,9 @@ class OnboardingPlanner {
   decide(change: OnboardingInput): OnboardingDecision | undefined {
     if (change.isForeign) return change.decision.onboarding;
     if (change.circuit === undefined || (change.role !== "handler" && !isNew(change))) return undefined;
-    if (!this.#decisions.has(change))
-      this.#decisions.set(
-        change,
-        change.role === "handler" ? this.#decideHandler(change) : this.#decideStep(change),
-      );
-    return this.#decisions.get(change);
+    return this.#decisions.getOrInsertComputed(change, () =>
+      change.role === "handler" ? this.#decideHandler(change) : this.#decideStep(change),
+    );
   }
 
   #getOrigin(resource: string) {
@@ -257,17 +254,13 @@ class OnboardingPlanner {
 
   /** Returns the instances of a resource in all shards by host, without the new ones that are skipped. */
   #indexActive(resource: string): ReadonlyMap<string | undefined, readonly OnboardingInput[]> {
-    if (!this.#active.has(resource)) {
+    return this.#active.getOrInsertComputed(resource, () => {
       const all = [...(this.#byResource.get(resource) ?? []), ...this.#listForeign(resource)];
-      this.#active.set(
-        resource,
-        Map.groupBy(
-          all.filter((one) => !isNew(one) || !isSkipped(one)),
-          ({ host }) => host,
-        ),
+      return Map.groupBy(
+        all.filter((one) => !isNew(one) || !isSkipped(one)),
+        ({ host }) => host,
       );
-    }
-    return this.#active.get(resource)!;
+    });
   }
 
   #listNotifiers(handler: OnboardingInput): readonly OnboardingInput[] {

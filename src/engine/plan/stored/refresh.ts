@@ -144,8 +144,8 @@ export async function refresh(
 ): Promise<RefreshedInstances> {
   const refreshed = new Map<string, Map<InstanceKey, RefreshedInstance>>();
   for (const instance of await refreshEach(options, ({ instances }) => instances.values(), problems)) {
-    const resource = refreshed.get(instance.resource) ?? new Map<InstanceKey, RefreshedInstance>();
-    refreshed.set(instance.resource, resource.set(instance.key, instance));
+    const resource = refreshed.getOrInsertComputed(instance.resource, () => new Map());
+    resource.set(instance.key, instance);
   }
   return refreshed;
 }

@@ -72,7 +72,7 @@ export function findRetainedInstances<T>(
   const forgotten = findForgottenInstances(loaded, instances, describe, planned);
   const scopes = new Map<string | undefined, RemovalScopes>();
   const getScopes = ({ circuit }: CircuitHost): RemovalScopes =>
-    scopes.get(circuit) ?? scopes.set(circuit, new RemovalScopes()).get(circuit)!;
+    scopes.getOrInsertComputed(circuit, () => new RemovalScopes());
   for (const { subject, object } of planned) getScopes(subject).record(object);
   const retained = new Map<T, "host_removed" | "module_kept">();
   for (const instance of instances) {

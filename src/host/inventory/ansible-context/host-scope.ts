@@ -215,8 +215,8 @@ export class HostScope {
         const name = String(key);
         if (name !== host?.name && getAttribute(this.#getInventory("hostvars"), name) === undefined)
           return this.#checkAbsent("host");
-        if (!others.has(name)) others.set(name, new HostScope(this.#inputs, name, others));
-        return others.get(name)!.#toMapping();
+        const scope = others.getOrInsertComputed(name, () => new HostScope(this.#inputs, name, others));
+        return scope.#toMapping();
       },
     );
   }

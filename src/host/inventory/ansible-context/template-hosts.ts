@@ -31,7 +31,7 @@ export const indexGroups = memoize((hosts: PlainObject): ReadonlyMap<string, str
     ["all", []],
     ["ungrouped", []],
   ]);
-  const getMembers = (group: string) => groups.get(group) ?? groups.set(group, []).get(group)!;
+  const getMembers = (group: string) => groups.getOrInsert(group, []);
   for (const name of Object.keys(hosts).sort()) {
     for (const group of ["all", ...listGroupNames(hosts[name])]) getMembers(group).push(name);
     listStrings(getHostVariable(hosts[name], hiddenVariables.emptyGroups)).forEach(getMembers);

@@ -25,8 +25,7 @@ export class CachedResults<T> {
       // A computation that has exceeded a limit may have stopped earlier or later than the others.
       if (node.result !== undefined || (node.name ?? name) !== name) return;
       node.name = name;
-      if (!node.branches.has(definition)) node.branches.set(definition, { branches: new Map() });
-      node = node.branches.get(definition)!;
+      node = node.branches.getOrInsertComputed(definition, () => ({ branches: new Map() }));
     }
     node.result = result;
   }

@@ -36,8 +36,7 @@ export function toMarkedValue(value: EvaluatedValue, depth = inventoryLayoutDept
   if (typeof value === "string") return convertString(value);
   if (typeof value !== "object" || value === null) return fromPlain(value, dynamicType);
   const cache = converted[depth]!;
-  if (!cache.has(value)) cache.set(value, convert(value, depth));
-  return cache.get(value)!;
+  return cache.getOrInsertComputed(value, () => convert(value, depth));
 }
 
 function convert(value: EvaluatedValue & object, depth: number): Value {

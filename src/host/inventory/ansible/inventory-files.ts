@@ -93,8 +93,7 @@ export class InventoryFiles {
     members: readonly HostOrGroup[],
   ): readonly [string, InventoryVariable][] {
     return this.#stems(folder, members).flatMap((stem) => {
-      const variables = this.#variables.get(stem) ?? this.#readVariables(stem);
-      this.#variables.set(stem, variables);
+      const variables = this.#variables.getOrInsertComputed(stem, () => this.#readVariables(stem));
       return [...variables];
     });
   }

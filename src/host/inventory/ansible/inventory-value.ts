@@ -89,8 +89,7 @@ export function createSearch(matches: (value: unknown) => boolean): (value: unkn
   const results = new WeakMap<object, boolean>();
   const search = (value: unknown): boolean => {
     if (typeof value !== "object" || value === null) return matches(value);
-    if (!results.has(value)) results.set(value, matches(value) || listChildren(value).some(search));
-    return results.get(value)!;
+    return results.getOrInsertComputed(value, () => matches(value) || listChildren(value).some(search));
   };
   return search;
 }

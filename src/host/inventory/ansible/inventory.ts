@@ -105,10 +105,10 @@ export class Inventory {
 
   /** Returns how deeply a group is nested below the `all` group. If it has several parents, the deepest one counts. */
   #depth(group: HostOrGroup): number {
-    const depth =
-      this.#depths.get(group) ?? 1 + Math.max(0, ...[...group.parents].map((parent) => this.#depth(parent)));
-    this.#depths.set(group, depth);
-    return depth;
+    return this.#depths.getOrInsertComputed(
+      group,
+      () => 1 + Math.max(0, ...[...group.parents].map((parent) => this.#depth(parent))),
+    );
   }
 }
 

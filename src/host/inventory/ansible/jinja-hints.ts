@@ -105,8 +105,8 @@ function listJinjaValues(host: InventoryHost, variables: Variables): Variables {
     const definition = host.variables.get(variable)!;
     const cache = getJinjaValueCache(definition);
     const origin = { variable, location: definition.location, isVaulted: false };
-    if (!cache.has(value)) cache.set(value, toJinjaValue(value, origin));
-    values.set(variable, cache.get(value)!);
+    const converted = cache.getOrInsertComputed(value, () => toJinjaValue(value, origin));
+    values.set(variable, converted);
   }
   return values;
 }
@@ -174,8 +174,7 @@ function shareNeededNames(): typeof listNeededNames {
     let key = "";
     for (const name of host.variables.keys())
       key += `${name}=${listTemplates(variables.get(name) ?? null).map(identify)};`;
-    if (!results.has(key)) results.set(key, listNeededNames(host, variables));
-    return results.get(key)!;
+    return results.getOrInsertComputed(key, () => listNeededNames(host, variables));
   };
 }
 

@@ -270,7 +270,7 @@ function share<T>(
   compute: (trace: Trace) => T,
   isReusable: (result: T) => boolean = () => true,
 ): Outcome<T> {
-  const results = cache.get(key) ?? cache.set(key, new CachedResults()).get(key)!;
+  const results = cache.getOrInsertComputed(key, () => new CachedResults());
   let outcome = results.find((name) => host.getDefinition(name));
   if (outcome === undefined) {
     const own = createTrace();

@@ -32,13 +32,12 @@ export function createPassphraseProvider(promptSecret: SecretPrompt | undefined)
   return async (login) => {
     const locked = await findLockedKey(login);
     if (locked === undefined) return undefined;
-    const cached = passphrasesByPath.get(locked.path);
-    if (cached !== undefined) return cached;
-    // Prompts share the terminal, so they are shown one at a time.
-    const passphrase = previousPrompt.then(() => promptForPassphrase(locked, promptSecret));
-    previousPrompt = passphrase.catch(() => {});
-    passphrasesByPath.set(locked.path, passphrase);
-    return passphrase;
+    return passphrasesByPath.getOrInsertComputed(locked.path, () => {
+      // Prompts share the terminal, so they are shown one at a time.
+      const passphrase = previousPrompt.then(() => promptForPassphrase(locked, promptSecret));
+      previousPrompt = passphrase.catch(() => {});
+      return passphrase;
+    });
   };
 }
 

@@ -127,8 +127,7 @@ const parsedKeyCache = new Map<string, ParsedKey>();
 
 function parseCached(login: SshLoginSettings, text: string, source: string): PrivateKey {
   const cacheKey = JSON.stringify([text, login.passphrase]);
-  const key = parsedKeyCache.get(cacheKey) ?? parsePrivateKey(login, text, source);
-  parsedKeyCache.set(cacheKey, key);
+  const key = parsedKeyCache.getOrInsertComputed(cacheKey, () => parsePrivateKey(login, text, source));
   return { key, label: `${fingerprint(key.getPublicSSH())} (${source})` };
 }
 

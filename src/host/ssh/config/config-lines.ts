@@ -28,11 +28,9 @@ const parseCache = new Map<string, readonly SshConfigDirective[]>();
  * @throws UnclosedQuoteError if a line is missing a closing quote
  */
 export function parseConfig(text: string): readonly SshConfigDirective[] {
-  const known = parseCache.get(text);
-  if (known) return known;
-  const lines = text.split(/\r?\n/).flatMap((source, index) => parseDirective(source, index + 1));
-  parseCache.set(text, lines);
-  return lines;
+  return parseCache.getOrInsertComputed(text, () =>
+    text.split(/\r?\n/).flatMap((source, index) => parseDirective(source, index + 1)),
+  );
 }
 
 function parseDirective(source: string, line: number): SshConfigDirective[] {

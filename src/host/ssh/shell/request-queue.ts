@@ -89,9 +89,7 @@ export function createRequestQueue(
       return add({ ...request, reads: false, isCommandLine: true });
     },
     queryOnce(script, options) {
-      const result = queuedQueries.get(script) ?? add({ script, reads: true, ...options });
-      queuedQueries.set(script, result);
-      return result;
+      return queuedQueries.getOrInsertComputed(script, () => add({ script, reads: true, ...options }));
     },
     requeue(requests) {
       queued = [...requests, ...queued];

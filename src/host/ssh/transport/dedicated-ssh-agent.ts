@@ -46,8 +46,7 @@ export function createPrivateAgentPool(): DedicatedSshAgentPool {
   return {
     async acquire(login) {
       const key = JSON.stringify([login.privateKey, login.passphrase]);
-      const shared = open.get(key) ?? { agent: startAgent(login), users: 0 };
-      open.set(key, shared);
+      const shared = open.getOrInsertComputed(key, () => ({ agent: startAgent(login), users: 0 }));
       const release = retain(shared, () => {
         open.delete(key);
         shared.agent.then((agent) => agent.end(), ignore);

@@ -165,10 +165,7 @@ const transpose: EagerFunction = {
       if (list.data === null) return functionError(`cannot use null list for ${path}`, 0);
       for (const [index, value] of elements(list).entries()) {
         if (value.data === null) return functionError(`cannot use null string for ${path}[${index}]`, 0);
-        transposed.set(stringArgument(value), [
-          ...(transposed.get(stringArgument(value)) ?? []),
-          stringValue(key),
-        ]);
+        transposed.getOrInsert(stringArgument(value), []).push(stringValue(key));
       }
     }
     const data = [...transposed].map(([name, list]) => [name, listValue(stringType, list)] as const);

@@ -48,7 +48,7 @@ class ValueSet {
   add(item: Value): boolean {
     if (this.has(item)) return false;
     const hash = computeHash(item);
-    this.buckets.set(hash, [...(this.buckets.get(hash) ?? []), item]);
+    this.buckets.getOrInsert(hash, []).push(item);
     return true;
   }
 }

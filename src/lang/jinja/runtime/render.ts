@@ -122,11 +122,10 @@ class TemplateRun implements Run {
   }
 
   private getVariable(name: string): Value | undefined {
-    if (!this.variables.has(name)) {
+    return this.variables.getOrInsertComputed(name, () => {
       const value = this.request.variables(name);
-      this.variables.set(name, this.copiesVariables && value !== undefined ? copyValue(value) : value);
-    }
-    return this.variables.get(name);
+      return this.copiesVariables && value !== undefined ? copyValue(value) : value;
+    });
   }
 
   private createLookupContext(): LookupContext {

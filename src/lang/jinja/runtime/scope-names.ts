@@ -26,7 +26,7 @@ export function getScopeNames(body: readonly Statement[], defaults: readonly Exp
   if (statements.some((node) => node.kind === "block" && node.isScoped)) used.add("loop");
   const isAssignedFirst = new Map<string, boolean>();
   const mention = (names: readonly string[], isAssigned: boolean) => {
-    for (const name of names) if (!isAssignedFirst.has(name)) isAssignedFirst.set(name, isAssigned);
+    for (const name of names) isAssignedFirst.getOrInsert(name, isAssigned);
   };
   const visit = (nodes: readonly Statement[], isUnconditional: boolean) => {
     for (const node of nodes) {

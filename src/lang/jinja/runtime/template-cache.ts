@@ -43,7 +43,7 @@ export function getTemplate(source: string, options: LexerOptions): Template {
     templates.clear();
     size = 0;
   }
-  templates.set(source, (templates.get(source) ?? new Map()).set(key, template));
+  templates.getOrInsertComputed(source, () => new Map()).set(key, template);
   size += source.length + 200;
   return template;
 }

@@ -32,10 +32,8 @@ const documentParsers = new Map<DocumentParser, Map<number, DocumentParser>>();
 /** Returns a parser for one document of a file. It is reused, because the parse cache compares parsers by identity. */
 function selectDocument(parse: DocumentParser, document: ValueLocation["document"]): DocumentParser {
   if (typeof document !== "number") return parse;
-  const parsers = documentParsers.get(parse) ?? new Map<number, DocumentParser>();
-  if (!parsers.has(document)) parsers.set(document, (text) => parse(text, document));
-  documentParsers.set(parse, parsers);
-  return parsers.get(document)!;
+  const parsers = documentParsers.getOrInsertComputed(parse, () => new Map());
+  return parsers.getOrInsert(document, (text) => parse(text, document));
 }
 
 /** Returns the functions that find, write and remove a value in a file, using the parser for its format. */

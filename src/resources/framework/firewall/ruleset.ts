@@ -40,9 +40,7 @@ export function parseRuleset(sections: Sections): readonly Table[] {
       const table = tables.at(-1);
       if (policy) table?.inputs.set(chain, parseStatement(`policy ${policy.toLowerCase()}`));
       else if (table && /^(?:-A |\t\t)/.test(line))
-        (table.chains.get(chain) ?? table.chains.set(chain, []).get(chain)!).push(
-          parseStatement(line.trim()),
-        );
+        table.chains.getOrInsert(chain, []).push(parseStatement(line.trim()));
     }
   // nft also lists the tables of iptables, but cannot print all of their matches.
   const hasIptables = tables[0]?.name.startsWith("ip");

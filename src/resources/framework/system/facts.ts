@@ -52,8 +52,5 @@ export const defineSystemQuery = <F, S extends Plain, O = unknown>(
 /** Memoizes a parser, so that a response that covers several objects is only parsed once. */
 export function memoizeParser<K extends object, T>(parse: (response: K) => T): (response: K) => T {
   const results = new WeakMap<K, T>();
-  return (response) => {
-    if (!results.has(response)) results.set(response, parse(response));
-    return results.get(response)!;
-  };
+  return (response) => results.getOrInsertComputed(response, () => parse(response));
 }

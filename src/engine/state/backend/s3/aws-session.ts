@@ -119,8 +119,7 @@ const replaced = new Map<string, { readonly original: string | undefined; users:
 async function withSdkVariables<T>({ variables }: CredentialSettings, work: () => Promise<T>): Promise<T> {
   const all = Object.entries(variables);
   for (const [name, value] of all) {
-    const entry = replaced.get(name) ?? { original: process.env[name], users: 0 };
-    replaced.set(name, entry);
+    const entry = replaced.getOrInsert(name, { original: process.env[name], users: 0 });
     entry.users += 1;
     process.env[name] = value;
   }

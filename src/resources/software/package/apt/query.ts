@@ -202,7 +202,7 @@ function parseProviders(text: string): ReadonlyMap<string, readonly string[]> {
     const [status, provider, list] = line.split("\t");
     if (status !== "installed" || list === undefined) continue;
     for (const name of list.split(",").map((entry) => entry.trim().replace(/[ :(].*/, ""))) {
-      if (name !== "") providers.set(name, [...(providers.get(name) ?? []), provider!]);
+      if (name !== "") providers.getOrInsert(name, []).push(provider!);
     }
   }
   return providers;

@@ -150,7 +150,7 @@ function parseDetails(output: string, inventory: InstalledPackageSnapshot): Inst
   for (const paragraph of parts[2]!.split("\n\n")) {
     const field = (name: string) => new RegExp(`^${name} *: (\\S+)$`, "m").exec(paragraph)?.[1];
     const [name, version] = [field("Name"), field("Version")];
-    if (name !== undefined && version !== undefined) known.set(name, [...(known.get(name) ?? []), version]);
+    if (name !== undefined && version !== undefined) known.getOrInsert(name, []).push(version);
   }
   const packages = [...inventory.packages].map(([name, state]): [string, PackageState] => {
     const isProvided = state.state === "absent" && !missing.has(name);

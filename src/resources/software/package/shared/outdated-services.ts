@@ -36,7 +36,7 @@ function reportOutdatedServices(results: Parameters<FinalCheck["report"]>[0]): r
   const hostsByService = new Map<string, string[]>();
   for (const { host, output } of results)
     for (const [, name] of output.matchAll(/^NEEDRESTART-SVC: ([!-~]+)$/gm))
-      hostsByService.set(name!, [...(hostsByService.get(name!) ?? []), host]);
+      hostsByService.getOrInsert(name!, []).push(host);
   const lines = [...hostsByService].map(([name, hosts]) => `  ${name} on ${listHosts(hosts)}`).sort();
   const unchecked = results.filter(({ output }) => /^unchecked$/m.test(output)).map(({ host }) => host);
   const outdated = warningDiagnostic(

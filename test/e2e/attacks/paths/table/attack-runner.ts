@@ -99,7 +99,7 @@ export async function snapshotProtectedFiles(host: LabHost): Promise<FileSnapsho
   const seen = new Map<string, string[]>();
   for (const line of listing.split("\n").toSorted()) {
     const id = line.split(/[/\t]/, 1)[0]!;
-    seen.set(id, [...(seen.get(id) ?? []), line]);
+    seen.getOrInsert(id, []).push(line);
   }
   return new Map([...seen].map(([id, lines]) => [id, lines.join("\n")]));
 }
