@@ -30,7 +30,11 @@ try {
   const sources = Object.keys(targets).map((source) => ({ source, name: source.split("/").at(-1) }));
   for (const { source, name } of sources)
     writeFileSync(join(directory, name), readFileSync(join(root, source)));
-  const plugin = { local: join(tools, "protoc-gen-es"), out: ".", opt: ["target=ts"] };
+  const plugin = {
+    local: join(tools, "protoc-gen-es"),
+    out: ".",
+    opt: ["target=ts", "erasable_syntax=true"],
+  };
   const template = JSON.stringify({ version: "v2", plugins: [plugin] });
   execFileSync(join(tools, "buf"), ["generate", "--template", template], {
     cwd: directory,

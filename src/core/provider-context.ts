@@ -92,8 +92,11 @@ export interface ProviderContext {
  * unchanged.
  */
 export class InstanceFailure extends Error {
-  constructor(readonly diagnostic: Diagnostic) {
+  readonly diagnostic: Diagnostic;
+
+  constructor(diagnostic: Diagnostic) {
     super(diagnostic.summary);
+    this.diagnostic = diagnostic;
   }
 }
 

@@ -11,8 +11,11 @@ import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
  * Conn3x.
  */
 export class ThirdPartyCodeError extends Error {
-  constructor(readonly diagnostic: Diagnostic) {
+  readonly diagnostic: Diagnostic;
+
+  constructor(diagnostic: Diagnostic) {
     super(`${diagnostic.summary}: ${diagnostic.detail}`);
+    this.diagnostic = diagnostic;
   }
 }
 

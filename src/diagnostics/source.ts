@@ -27,6 +27,9 @@ export class SourceFile {
   readonly #secretNames = new Set<string>();
   /** Whether the file contains variable values or backend settings, any of which may be secret. */
   readonly holdsValues: boolean;
+  readonly name: string;
+  readonly text: string;
+  readonly bytesBefore: number;
 
   /**
    * @param name the path to show to the user, relative to the working directory if possible
@@ -34,12 +37,10 @@ export class SourceFile {
    * @param bytesBefore the number of bytes that precede the text in the file, which is 3 if it has a byte order mark
    * @param holds `"values"` for a variable file. Files named `*.tfvars` and `*.tfvars.json` are detected automatically.
    */
-  constructor(
-    readonly name: string,
-    readonly text: string,
-    readonly bytesBefore = 0,
-    holds?: "values",
-  ) {
+  constructor(name: string, text: string, bytesBefore = 0, holds?: "values") {
+    this.name = name;
+    this.text = text;
+    this.bytesBefore = bytesBefore;
     this.holdsValues = holds === "values" || /\.tfvars(?:\.json)?$/.test(name);
   }
 

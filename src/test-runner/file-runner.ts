@@ -40,13 +40,17 @@ export class FileRunner {
   readonly #modules = new Map<string, TestedModule>();
   /** The outputs of the earlier runs by run name. */
   readonly #outputs = new Map<string, Value>();
+  private readonly test: TestFile;
+  private readonly scope: Scope;
+  private readonly connections: TestConnections;
+  private readonly coverage: Coverage;
 
-  constructor(
-    private readonly test: TestFile,
-    private readonly scope: Scope,
-    private readonly connections: TestConnections,
-    private readonly coverage: Coverage,
-  ) {}
+  constructor(test: TestFile, scope: Scope, connections: TestConnections, coverage: Coverage) {
+    this.test = test;
+    this.scope = scope;
+    this.connections = connections;
+    this.coverage = coverage;
+  }
 
   get hasApplied(): boolean {
     return this.#applied.size > 0;

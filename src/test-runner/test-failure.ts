@@ -2,8 +2,11 @@ import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 
 /** Ends a run or a test file because of errors that the user must see. */
 export class TestFailure extends Error {
-  constructor(readonly diagnostics: readonly Diagnostic[]) {
+  readonly diagnostics: readonly Diagnostic[];
+
+  constructor(diagnostics: readonly Diagnostic[]) {
     super("The test cannot continue");
+    this.diagnostics = diagnostics;
   }
 }
 

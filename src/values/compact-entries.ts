@@ -31,11 +31,13 @@ export function getLayout(names: readonly string[]): Layout {
 /** The entries of an object, stored as one value for each name of a shared layout. */
 export class CompactEntries implements ReadonlyMap<string, Value> {
   #isKnown: boolean | undefined;
+  readonly layout: Layout;
+  readonly slots: readonly Value[];
 
-  constructor(
-    readonly layout: Layout,
-    readonly slots: readonly Value[],
-  ) {}
+  constructor(layout: Layout, slots: readonly Value[]) {
+    this.layout = layout;
+    this.slots = slots;
+  }
 
   /** Returns the same entries in the same order. Entries that are already compact are not copied. */
   static from(entries: ReadonlyMap<string, Value>): CompactEntries {

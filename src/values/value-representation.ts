@@ -32,7 +32,11 @@ export class Unknown {
     return typeof value === "object" && value !== null && unknownBrand in value;
   }
 
-  constructor(readonly refinement?: UnknownValueRefinement) {}
+  readonly refinement?: UnknownValueRefinement | undefined;
+
+  constructor(refinement?: UnknownValueRefinement) {
+    this.refinement = refinement;
+  }
 }
 
 /**

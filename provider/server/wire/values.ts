@@ -40,14 +40,12 @@ export const toWireResult = (
 /** The error for a request that contains an invalid value. */
 export class WireValueError extends Error {
   override readonly name = "WireValueError";
+  /** The path of the invalid attribute within the value. */
+  readonly path: Path;
 
-  constructor(
-    message: string,
-    /** The path of the invalid attribute within the value. */
-    readonly path: Path,
-    options?: ErrorOptions,
-  ) {
+  constructor(message: string, path: Path, options?: ErrorOptions) {
     super(message, options);
+    this.path = path;
   }
 }
 

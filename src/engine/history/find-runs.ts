@@ -45,8 +45,11 @@ export interface RunRecord {
 }
 
 export class UnreadableRecordError extends Error {
-  constructor(readonly record: UnreadableRecord) {
+  readonly record: UnreadableRecord;
+
+  constructor(record: UnreadableRecord) {
     super(record.key);
+    this.record = record;
   }
 }
 

@@ -6,12 +6,13 @@ import { toSingleLine } from "./write-state.ts";
 /** Thrown if a state file cannot be used, for example because it is corrupt or encrypted. */
 export class StateError extends Error {
   override readonly name = "StateError";
-  constructor(
-    readonly code: string,
-    summary: string,
-    readonly detail: string,
-  ) {
+  readonly code: string;
+  readonly detail: string;
+
+  constructor(code: string, summary: string, detail: string) {
     super(summary);
+    this.code = code;
+    this.detail = detail;
   }
 }
 

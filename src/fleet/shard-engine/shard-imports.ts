@@ -32,12 +32,10 @@ export class ShardImports implements ShardBoundary {
   readonly #lists: ShardImportLists;
   readonly #needed = new Set<ImportName>();
   readonly #machines = new Set<string>();
+  readonly runCache: RunCache | undefined;
 
-  constructor(
-    hosts: ShardHosts,
-    lists: ShardImportLists,
-    readonly runCache?: RunCache,
-  ) {
+  constructor(hosts: ShardHosts, lists: ShardImportLists, runCache?: RunCache) {
+    this.runCache = runCache;
     this.#hosts = hosts === "root" ? hosts : new Set(hosts);
     const isForeign = (change: SharedChange) => !ownsInstance(this, change);
     this.#lists = new Map([...lists].map(([name, changes]) => [name, changes.filter(isForeign)]));

@@ -20,14 +20,17 @@ const isShellText: unique symbol = Symbol.for("conn3x.script") as never;
 /** Shell code that is safe to run. Create instances with {@link script} or {@link raw}. */
 export class Script {
   readonly [isShellText] = true;
+  readonly text: string;
+  readonly isTidy: true | undefined;
+
   /**
    * @param isTidy whether the script leaves the shell's state unchanged, so that it can share a subshell with other
    *   read-only scripts. See {@link tidy}.
    */
-  constructor(
-    readonly text: string,
-    readonly isTidy?: true,
-  ) {}
+  constructor(text: string, isTidy?: true) {
+    this.text = text;
+    this.isTidy = isTidy;
+  }
 }
 
 /** A value that can be interpolated into a `script` template. */

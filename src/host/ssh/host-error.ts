@@ -44,6 +44,10 @@ export class HostError extends Error {
   override readonly name = "HostError";
   /** The machine-readable reason for a failed file write, such as `unsafe-path`, if the host script reported one. */
   readonly failureCause: FailureCause | undefined;
+  readonly code: HostErrorCode;
+  readonly host: string;
+  readonly advice: string;
+  readonly started: boolean;
 
   /**
    * @param code the category of the failure
@@ -53,14 +57,18 @@ export class HostError extends Error {
    * @param started whether the request may have started on the host and had an effect
    */
   constructor(
-    readonly code: HostErrorCode,
-    readonly host: string,
+    code: HostErrorCode,
+    host: string,
     message: string,
-    readonly advice: string = "",
-    readonly started: boolean = false,
+    advice: string = "",
+    started: boolean = false,
     options?: ErrorOptions & { readonly failureCause?: FailureCause | undefined },
   ) {
     super(message, options);
+    this.code = code;
+    this.host = host;
+    this.advice = advice;
+    this.started = started;
     this.failureCause = options?.failureCause;
   }
 

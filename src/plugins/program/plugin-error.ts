@@ -4,16 +4,16 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { ThirdPartyCodeError } from "../../diagnostics/internal-error.ts";
 
 export class PluginError extends ThirdPartyCodeError {
+  readonly status: string | undefined;
+
   /**
    * Creates an error from a diagnostic.
    *
    * @param status the gRPC status that the plug-in returned, if any, such as `UNIMPLEMENTED`
    */
-  constructor(
-    diagnostic: Diagnostic,
-    readonly status?: string,
-  ) {
+  constructor(diagnostic: Diagnostic, status?: string) {
     super(diagnostic);
+    this.status = status;
   }
 }
 

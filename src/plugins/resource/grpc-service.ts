@@ -3,7 +3,8 @@
  * field.
  */
 import { createMethod } from "../../platform/grpc/protobuf.ts";
-import { Resource } from "./resource.generated.ts";
+import type { ChangeAction } from "../../revision/plan-decision.ts";
+import { Action, Resource } from "./resource.generated.ts";
 
 /**
  * A JSON-encoded value that is sent to a plug-in. `unknown` lists JSON Pointers to the parts that are not known until
@@ -14,8 +15,14 @@ export type PluginJsonValue = {
   readonly unknown: string[];
 };
 
-/** The action names, indexed by the values of the `Action` enum in `proto/resource.proto`. */
-export const actions = [undefined, "none", "update", "replace"] as const;
+/** The value of the `Action` enum in `proto/resource.proto` for each action. */
+export const wireActions = { none: Action.NONE, update: Action.UPDATE, replace: Action.REPLACE } as const;
+
+/** Returns the action for a value of the `Action` enum, or undefined if the value is unspecified or unknown. */
+export function decodeAction(value: Action): ChangeAction | undefined {
+  const actions = Object.keys(wireActions) as ChangeAction[];
+  return actions.find((action) => wireActions[action] === value);
+}
 
 export const optionalMethods = ["Check", "Plan", "Changed", "PlanCheck", "Import", "Claims"] as const;
 export type OptionalPluginMethod = (typeof optionalMethods)[number];

@@ -14,7 +14,7 @@ import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
-import { actions, service } from "./grpc-service.ts";
+import { decodeAction, service, wireActions } from "./grpc-service.ts";
 import {
   encodeChanges,
   encodeObject,
@@ -147,11 +147,11 @@ function callChanged(
   const request = {
     old: encodeObject(schema, input.lastApplied),
     new: encodeObject(schema, input.planned),
-    proposed: actions.indexOf(input.proposed),
+    proposed: wireActions[input.proposed],
     ...encodeChanges(input),
   };
   return call(service.changed, request, ({ action }) => {
-    const response = actions[action];
+    const response = decodeAction(action);
     if (response === undefined)
       throw new InvalidPluginResponseError(
         `contains the action ${action}, but the action must be NONE, UPDATE or REPLACE`,

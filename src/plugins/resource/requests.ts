@@ -8,7 +8,7 @@ import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
-import { actions, type PluginJsonValue } from "./grpc-service.ts";
+import { type PluginJsonValue, wireActions } from "./grpc-service.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
 
 const loginBlock = "ssh";
@@ -68,7 +68,7 @@ export function encodeReadResult(found: ReadResult<string>): Pick<WireFound, "st
 
 export const encodeChanges = ({ changes = [], dependencies = [] }: Partial<ChangeContext> = {}) => ({
   changes: changes.flatMap(encodeChange),
-  dependencies: dependencies.map(({ address, action }) => ({ address, action: actions.indexOf(action) })),
+  dependencies: dependencies.map(({ address, action }) => ({ address, action: wireActions[action] })),
 });
 
 function encodeChange({ path, before, after, sensitive }: ChangeContext["changes"][number]) {

@@ -18,11 +18,13 @@ export class PluginUnderTest {
   readonly calls: RecordedGrpcCall[] = [];
   /** If set, the plug-in is killed the next time the gRPC method with this path is called, to simulate a crash. */
   killOnMethod: string | undefined;
+  readonly launch: PluginLaunchOptions;
+  plugin: SynchronousPluginClient;
 
-  constructor(
-    readonly launch: PluginLaunchOptions,
-    public plugin: SynchronousPluginClient,
-  ) {}
+  constructor(launch: PluginLaunchOptions, plugin: SynchronousPluginClient) {
+    this.launch = launch;
+    this.plugin = plugin;
+  }
 
   readonly send: GrpcRequestSender = (path, request) => {
     if (path === this.killOnMethod) {

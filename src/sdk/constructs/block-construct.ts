@@ -32,6 +32,8 @@ export abstract class ConfigBlockConstruct extends Construct {
   readonly name: string;
   /** The creation sequence number. Steps run in this order, regardless of their position in the construct tree. */
   readonly #position = creationCounter++;
+  readonly blockType: string;
+  readonly owner: IConstruct;
 
   /**
    * Creates the construct for a configuration block. The block's name defaults to the construct's path.
@@ -40,11 +42,13 @@ export abstract class ConfigBlockConstruct extends Construct {
   protected constructor(
     scope: Construct,
     id: string,
-    readonly blockType: string,
+    blockType: string,
     name: string | undefined,
-    readonly owner: IConstruct = getTarget(scope).root,
+    owner: IConstruct = getTarget(scope).root,
   ) {
     super(scope, id);
+    this.blockType = blockType;
+    this.owner = owner;
     recordCallSite(this, new.target);
     const path = this.node.scopes.slice(owner.node.scopes.length);
     this.name = name ?? path.map(({ node }) => node.id).join("_");

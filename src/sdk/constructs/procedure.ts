@@ -64,14 +64,17 @@ export class Procedure extends Circuit {
 
 /** An `on_error` or `finally` block. Expressions refer to it like any other step. */
 class CleanupStep<S, A> extends Step<S, A> {
+  override readonly blockType: "on_error" | "finally";
+
   constructor(
     scope: Construct,
     id: string,
-    override readonly blockType: "on_error" | "finally",
+    blockType: "on_error" | "finally",
     definition: Definition<"step", S, A>,
     options?: CleanupOptions<S>,
   ) {
     super(scope, id, definition, options);
+    this.blockType = blockType;
   }
 
   override addressFrom(scope: IConstruct): string {

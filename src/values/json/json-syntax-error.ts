@@ -41,16 +41,18 @@ const expectations: Readonly<Record<ExpectedJsonToken, string>> = {
 /** The error for input that is not valid JSON. */
 export class JsonSyntaxError extends SyntaxError {
   override readonly name = "JsonSyntaxError";
+  readonly expected: ExpectedJsonToken;
+  readonly at: number;
+  readonly start: number;
 
   /**
    * @param at the offset at which the expected syntax is missing
    * @param start the offset at which the invalid token starts, such as the opening quote of a string
    */
-  constructor(
-    readonly expected: ExpectedJsonToken,
-    readonly at: number,
-    readonly start = at,
-  ) {
+  constructor(expected: ExpectedJsonToken, at: number, start = at) {
     super(`expected ${expectations[expected]} at offset ${at}`);
+    this.expected = expected;
+    this.at = at;
+    this.start = start;
   }
 }

@@ -17,14 +17,12 @@ export class MsgpackError extends Error {
  */
 export class MsgpackValueError extends Error {
   override readonly name = "MsgpackValueError";
+  /** The path of the invalid part within the value. */
+  readonly path: Path;
 
-  constructor(
-    message: string,
-    /** The path of the invalid part within the value. */
-    readonly path: Path,
-    options?: ErrorOptions,
-  ) {
+  constructor(message: string, path: Path, options?: ErrorOptions) {
     super(message, options);
+    this.path = path;
   }
 }
 

@@ -23,12 +23,14 @@ export class ProblemTracker {
   #thread: CheckThread | undefined;
   #round = new AbortController();
   #queue = Promise.resolve();
+  readonly workspace: Workspace;
+  readonly publish: (path: string) => void;
 
   /** @param publish is called with each file whose problems may have changed */
-  constructor(
-    readonly workspace: Workspace,
-    readonly publish: (path: string) => void,
-  ) {}
+  constructor(workspace: Workspace, publish: (path: string) => void) {
+    this.workspace = workspace;
+    this.publish = publish;
+  }
 
   /** Returns the current problems of a file. Those from the last check stay until the next one replaces them. */
   getProblems(path: string): FileProblems {

@@ -14,8 +14,11 @@ export type ModuleScope = Pick<Target, "directory" | "scope">;
 /** Looks up declarations in any module. An instance serves one request, because it reads each module only once. */
 export class ModuleIndex {
   readonly #modules = new Map<string, ReadonlyMap<string, readonly Declaration[]>>();
+  readonly workspace: Workspace;
 
-  constructor(readonly workspace: Workspace) {}
+  constructor(workspace: Workspace) {
+    this.workspace = workspace;
+  }
 
   /** Returns the declarations of a name in all circuits of a module and at its top level. */
   listNamed(directory: string, name: string): readonly Declaration[] {

@@ -45,9 +45,12 @@ export class ApprovedChanges {
 
   /** The responses that have a report, by address. */
   readonly reports = new Map<string, Pick<ApplyResponse, "report" | "idle">>();
+  readonly evidence: Map<string, RunEvidence>;
 
   /** @param evidence the findings of the review, by address. Neither a saved plan nor that of a host batch has the data to find them again. */
-  constructor(readonly evidence = new Map<string, RunEvidence>()) {}
+  constructor(evidence = new Map<string, RunEvidence>()) {
+    this.evidence = evidence;
+  }
 
   /** Returns a change with the evidence that the review of the approved plan has found for it, if there is any. */
   withEvidence(change: PlannedChange): PlannedChange {

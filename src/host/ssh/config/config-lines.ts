@@ -14,9 +14,12 @@ export interface SshConfigDirective {
 
 /** The error for an `ssh_config` line that is missing a closing quote. */
 export class UnclosedQuoteError extends Error {
+  readonly line: number;
+
   /** @param line the line number, starting at 1 */
-  constructor(readonly line: number) {
+  constructor(line: number) {
     super(`line ${line} is missing a closing quote`);
+    this.line = line;
   }
 }
 
