@@ -23,8 +23,8 @@ export async function applySkipped(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { planned, prior } = request;
-  const removed =
-    isNull(prior) || wasSkipped(getFields(prior)) ? undefined : await removeStep(context, kind, request);
+  const wasApplied = !isNull(prior) && !wasSkipped(getFields(prior));
+  const removed = wasApplied ? await removeStep(context, kind, request) : undefined;
   if (removed !== undefined && hasErrors(removed.diagnostics)) return removed;
   const plain = plainObject(planned);
   // The settings of a skipped step need not be valid, so they may not form an ID.

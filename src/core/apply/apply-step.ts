@@ -59,11 +59,10 @@ async function prepareAlone(decoded: DecodedStep, unconcealed: ProviderContext):
   const declared = await findDeclaredChange(decoded, decoded.desired);
   const current = await withoutAbandonedChange(decoded, declared);
   const moved = hasMoved(current);
+  const mayBeRecreated = moved && isUnknown(getFields(request.planned)!.get("revision")!);
   const [started] = await Promise.all([
     startStep(current),
-    moved && isUnknown(getFields(request.planned)!.get("revision")!)
-      ? undefined
-      : assertUnchangedSincePlan({ ...decoded, context: unconcealed }, request),
+    mayBeRecreated ? undefined : assertUnchangedSincePlan({ ...decoded, context: unconcealed }, request),
   ]);
   const recreate = moved && needsRecreation(started);
   // A delivery and its later edits are one unconfirmed change, because the file may need the edits to allow the login.

@@ -165,9 +165,10 @@ export async function decideOperations(
   const removals = getPlannedRemovals(work, work.plannedData);
   const changing = stored && (await determineUpdateChanges(work));
   const preserved = findPreservedSettings(work, found);
-  if (stored === undefined)
-    work.creation.wasMissing ??=
-      found.state !== "present" || !belongsToInstance(kind, found.facts, work.desired);
+  if (stored === undefined && work.creation.wasMissing === undefined) {
+    const exists = found.state === "present" && belongsToInstance(kind, found.facts, work.desired);
+    work.creation.wasMissing = !exists;
+  }
   const desired =
     found.state === "present"
       ? preserveIgnoredSettings(kind, withCurrentMetadata(work, found.facts), found.facts, preserved)
@@ -189,21 +190,30 @@ export async function decideOperations(
     paths,
   );
   assertKeepsUnseenFiles(work, found, operations);
-  if (operations.length > 0) assertPlannedRecipient(kind, request, desired, getFacts(found));
-  if (request.decision?.onboarding?.outcome === "required" && operations.length > 0)
-    throw new InstanceFailure(outdatedOnboardingError(kind, desired));
-  // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
-  // already matches the configuration.
-  if (plansAdoption(request.decision) && work.isCreate && operations.length > 0 && !writesChangedFile(work))
-    assertAdoptable(kind, desired, found);
+  if (operations.length > 0) assertMayChange(work, desired, found);
   return { found, desired, operations, changing };
 }
 
+/**
+ * Checks that the plan allows a step to change its host. An object that already matches the configuration needs none of
+ * these checks.
+ * @throws InstanceFailure if the plan does not allow the change
+ */
+function assertMayChange(work: DecodedStep, desired: PlainObject, found: ReadResult<unknown>): void {
+  const { kind, request } = work;
+  assertPlannedRecipient(kind, request, desired, getFacts(found));
+  if (request.decision?.onboarding?.outcome === "required")
+    throw new InstanceFailure(outdatedOnboardingError(kind, desired));
+  const isAdoption = plansAdoption(request.decision) && work.isCreate;
+  if (isAdoption && !writesChangedFile(work)) assertAdoptable(kind, desired, found);
+}
+
 /** Plain OpenTofu has no review of the plan, but another step may have applied the previous object in this run. */
-const listKeptObjects = (work: DecodedStep): readonly Key[] =>
-  work.stored && work.context.engine === "standalone" && isWrittenByAnother(work, work.request.prior)
-    ? [ownObject]
-    : (work.request.kept ?? []);
+function listKeptObjects(work: DecodedStep): readonly Key[] {
+  const isUnreviewedUpdate = work.stored !== undefined && work.context.engine === "standalone";
+  if (isUnreviewedUpdate && isWrittenByAnother(work, work.request.prior)) return [ownObject];
+  return work.request.kept ?? [];
+}
 
 /**
  * Checks whether the step writes a file, or an entry such as an authorized key in a file, that another change has
@@ -216,7 +226,8 @@ export function writesChangedFile(work: DecodedStep): boolean {
   const writesFile = ({ role, edit }: Claim) => role === "creates-if-missing" || edit !== undefined;
   if (key === undefined || !work.listClaims().some(writesFile)) return false;
   return getHostRecord(work).instances.some(({ stage, prior, planned, kind }) => {
-    const changed = stage === "applied" ? planned : stage === "deleted" ? prior : undefined;
+    if (stage !== "applied" && stage !== "deleted") return false;
+    const changed = stage === "applied" ? planned : prior;
     return changed !== undefined && lockKey({ ...work, kind }, plainObject(changed)) === key;
   });
 }
@@ -303,7 +314,8 @@ function withCurrentMetadata(work: DecodedStep, facts: unknown): PlainObject {
   const { kind, desired, request } = work;
   // Another user may have replaced the file since the plan, in order to receive its secret.
   if (work.isCreate || kind.occupies.reach !== "paths" || isSharedSecret(desired, facts)) return desired;
-  const [config, prior] = [getFields(request.config), plainObject(request.prior)];
+  const config = getFields(request.config);
+  const prior = plainObject(request.prior);
   const copied = metadataSettingNames.filter(
     (name) =>
       kind.schema.attributes[name]?.observed &&
@@ -324,10 +336,9 @@ function withCurrentMetadata(work: DecodedStep, facts: unknown): PlainObject {
 function findPreservedSettings(work: DecodedStep, found: ReadResult<unknown>): ReadonlySet<string> {
   const { kind, desired, request, creation } = work;
   if (!work.isCreate) return work.ignored;
-  creation.preserved ??=
-    continuesOwnObject(work) || (found.state === "present" && isNewParent(work))
-      ? new Set()
-      : findIgnoredOnAdoption(kind, request.planned, desired, found);
+  if (creation.preserved !== undefined) return creation.preserved;
+  const isOwnObject = continuesOwnObject(work) || (found.state === "present" && isNewParent(work));
+  creation.preserved = isOwnObject ? new Set() : findIgnoredOnAdoption(kind, request.planned, desired, found);
   return creation.preserved;
 }
 

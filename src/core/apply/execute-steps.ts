@@ -53,7 +53,10 @@ export function executeSteps(
   const locked = steps.map((step) => [step, step.desired, step.listClaims()] as const);
   return withStepLocks(locked, async () => {
     const prepared = await settle(prepare());
-    if (prepared.status === "fulfilled") return prepared.value && applyStrategy(prepared.value, listener);
+    if (prepared.status === "fulfilled") {
+      if (prepared.value === undefined) return;
+      return applyStrategy(prepared.value, listener);
+    }
     if (await listener.begin(1)) listener.ended(0, await buildStepFailure(first, prepared.reason));
     await removePrefetched(first);
   });
@@ -61,7 +64,9 @@ export function executeSteps(
 
 async function applyStrategy({ steps, apply }: StepStrategy, listener: StepBatchListener): Promise<void> {
   const saving: SaveConfirmation[] = [];
-  const reportBegins = () => void saving.push(...steps.flatMap((step) => reportBegin(step) ?? []));
+  const reportBegins = (): void => {
+    saving.push(...steps.flatMap((step) => reportBegin(step) ?? []));
+  };
   if (!(await listener.begin(steps.length, reportBegins))) return;
   const unsaved = await saving.at(-1)?.();
   if (unsaved !== undefined) {
@@ -71,7 +76,9 @@ async function applyStrategy({ steps, apply }: StepStrategy, listener: StepBatch
   let next = 0;
   let ended: Promise<void> = Promise.resolve();
   const report: OutcomeReporter = async (outcome) => {
-    const [index, step] = [next, steps[next++]!];
+    const index = next;
+    next++;
+    const step = steps[index]!;
     const finishing = Promise.all([outcome && finishStep(step, outcome), ended]);
     ended = finishing.then(([response]) => listener.ended(index, response));
     // A step that saves its file records its result on the host, so such steps are finished concurrently.
@@ -79,9 +86,11 @@ async function applyStrategy({ steps, apply }: StepStrategy, listener: StepBatch
     else await ended;
   };
   const applied = await settle(apply(report));
-  // A later error is a bug. The remaining steps may still be running, so the caller must keep their journal entries.
-  if (applied.status === "rejected" && next > 0) throw applied.reason;
-  while (applied.status === "rejected" && next < steps.length) await report(applied);
+  if (applied.status === "rejected") {
+    // A later error is a bug. The remaining steps may still be running, so the caller must keep their journal entries.
+    if (next > 0) throw applied.reason;
+    while (next < steps.length) await report(applied);
+  }
   await ended;
 }
 

@@ -46,7 +46,6 @@ export function needsRecreation({
     );
   }
   const applied = plainObject(lastApplied(request.prior, data));
-  return found.state === "present"
-    ? !belongsToInstance(kind, found.facts, applied)
-    : found.state === "absent";
+  if (found.state === "present") return !belongsToInstance(kind, found.facts, applied);
+  return found.state === "absent";
 }

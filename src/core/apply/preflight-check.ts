@@ -35,14 +35,10 @@ async function compareWithPlan({ context, session, kind }: StepScope, request: A
   const { prior, planned, checked = false, plannedPrivate } = request;
   if (checked || isNull(prior) || context.writes.hasBegun(host)) return;
   const login = isNull(planned) ? request.login : getSshBlock(planned);
+  const hasKnownLogin = login !== undefined && !isNull(login) && isWhollyKnown(login);
   const { state, diagnostics } = await readResource(
     context,
-    {
-      type: kind.type,
-      current: prior,
-      private: plannedPrivate,
-      ...(login === undefined || isNull(login) || !isWhollyKnown(login) ? {} : { login }),
-    },
+    { type: kind.type, current: prior, private: plannedPrivate, ...(hasKnownLogin && { login }) },
     "again",
   );
   // A read error is reported later, by the apply itself.

@@ -73,7 +73,9 @@ async function removeLocked(scope: Removal): Promise<RemovalResult> {
   await rollBackBeforeRemoval([scope]);
   const decide = () => readRemoval(scope).then((read) => read && decideRemoval(scope, read));
   const first = await decide();
-  const decided = first && (await waitForEarlierCommands(session, first, progress)) ? await decide() : first;
+  if (first === undefined) return [];
+  const hasWaited = await waitForEarlierCommands(session, first, progress);
+  const decided = hasWaited ? await decide() : first;
   if (decided === undefined) return [];
   // An automatic rollback restores files into their directories, which must therefore outlast a protected change.
   const mayAppend = hasDirectories(data) && (await findChangeToProtect(scope, prior, decided)) === undefined;
@@ -140,8 +142,10 @@ export function beginRemoval(
 } {
   const { context, kind, prior, data, request, session, progress } = scope;
   recordGone(scope, request.prior, data, "deleted");
-  const successors = kind.removal?.findSuccessors && decodePlanned(request.plannedPrivate).shown;
-  for (const key of successors ?? []) getHostRecord(scope).successors.add(key);
+  if (kind.removal?.findSuccessors !== undefined) {
+    const { shown = [] } = decodePlanned(request.plannedPrivate);
+    for (const key of shown) getHostRecord(scope).successors.add(key);
+  }
   releaseDirectories(scope, request.prior, data);
   const cleanup =
     mayAppend && hasDirectories(data) ? removeUnusedDirectories(scope, request.prior, data) : undefined;
@@ -160,11 +164,11 @@ export function beginRemoval(
         verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));
       // Concurrent removals may have released more directories in the meantime.
       const remaining = removeUnusedDirectories(scope, request.prior, data);
-      if (remaining && !(combined && remaining.script.text === cleanup?.script.text))
+      const wasAppended = combined !== undefined && remaining?.script.text === cleanup?.script.text;
+      if (remaining !== undefined && !wasAppended)
         await changeHost([scope], (writer) => performOperations(writer, [remaining], progress));
-      return responses.some(({ stdout }) => stdout.toString() === keptResponse)
-        ? [incompleteRemovalWarning(kind, prior)]
-        : undefined;
+      const isIncomplete = responses.some(({ stdout }) => stdout.toString() === keptResponse);
+      return isIncomplete ? [incompleteRemovalWarning(kind, prior)] : undefined;
     },
   };
 }

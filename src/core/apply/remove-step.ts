@@ -92,11 +92,12 @@ async function removeChangeRecords(
   data: PrivateData,
 ): Promise<void> {
   const deletion = buildRecordDeletion(request.prior, data);
-  const session = deletion && findSession(context, request.login ?? getSshBlock(request.prior));
+  if (deletion === undefined) return;
+  const session = findSession(context, request.login ?? getSshBlock(request.prior));
   if (session === undefined || context.machines.hasFailed(session)) return;
   const writer = getHousekeepingWriter(session);
   if (writer.runBeforeNextChange)
-    await settle(writer.mutate(deletion!, { purpose: "delete the step's change record" }));
+    await settle(writer.mutate(deletion, { purpose: "delete the step's change record" }));
 }
 
 async function removeObject(
@@ -112,16 +113,13 @@ async function removeObject(
   const instance = { prior: request.prior, private: request.plannedPrivate, config: request.config };
   const restored = await restoreCredentials(context, kind, instance, "delete");
   const prior = plainObject(restored.object);
-  if (restored.isIncomplete)
-    return restored.missing.length === 0 || isDeclaredAbsent(prior)
-      ? deletedResponse(request)
-      : failureResponse(request, undeletableError(kind, restored));
+  if (restored.isIncomplete) {
+    if (restored.missing.length === 0 || isDeclaredAbsent(prior)) return deletedResponse(request);
+    return failureResponse(request, undeletableError(kind, restored));
+  }
   // The step that delivers the file has already restored it. Removing the edit again could delete delivered content.
-  if (
-    getPathTraits(kind.schema).amends === "content" &&
-    editsDeliveredFile(context, kind, request.prior, "restored")
-  )
-    return deletedResponse(request);
+  const isEdit = getPathTraits(kind.schema).amends === "content";
+  if (isEdit && editsDeliveredFile(context, kind, request.prior, "restored")) return deletedResponse(request);
   const hidesOutput = hasUndeclaredSecrets(kind.schema, request) || hasSecretForm(kind, request.prior);
   const progress = createProgress(context, request, hidesOutput);
   const { warnings } = progress;
@@ -146,15 +144,17 @@ async function removeObject(
     const removal: Removal = {
       context: concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate),
       request: { ...request, prior: restored.object },
-      ...{ session, kind, prior, data, progress, action: "remove", changeRecord: undefined },
+      session,
+      kind,
+      prior,
+      data,
+      progress,
+      action: "remove",
+      changeRecord: undefined,
     };
     const left = await withHandOver(scope, request.prior, data.created, () => removeInBatch(removal));
-    return prependDiagnostics(
-      warnings,
-      left === undefined
-        ? deletedResponse(request)
-        : { ...deletedResponse(request), kept: true, diagnostics: left },
-    );
+    if (left === undefined) return prependDiagnostics(warnings, deletedResponse(request));
+    return prependDiagnostics(warnings, { ...deletedResponse(request), kept: true, diagnostics: left });
   } catch (error) {
     return prependDiagnostics(warnings, failureResponse(request, applyDiagnostic(kind, error, progress)));
   }

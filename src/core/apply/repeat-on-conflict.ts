@@ -9,9 +9,10 @@ const maxAttempts = 20;
 const pauseIncrement = 50;
 
 /** Checks whether a write was refused, without any effect, because its file no longer has the content that was read. */
-export const isEditConflict = (error: unknown): boolean =>
-  (error instanceof InstanceFailure ? error.diagnostic : error instanceof HostError ? error : undefined)
-    ?.failureCause === "edit-conflict";
+export function isEditConflict(error: unknown): boolean {
+  if (error instanceof InstanceFailure) return error.diagnostic.failureCause === "edit-conflict";
+  return error instanceof HostError && error.failureCause === "edit-conflict";
+}
 
 /**
  * Calls `edit` until it ends without a conflict, and returns its result. The pauses are random, because two concurrent

@@ -15,6 +15,7 @@ import { recordPeer } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import { recordGone, recordInstance } from "../ownership/step-scope.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "../provider-context.ts";
+import type { RestoreProgress } from "../restore/restore-progress.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { AppliedInstance, ApplyMemory } from "./apply-memory.ts";
@@ -25,13 +26,7 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   restarts: context.restarts.hosts,
   restores: new Map(
     [...context.restores.hosts].flatMap(([host, handlers]) => {
-      const begun = [...handlers.values()].filter(
-        ({ progress }) =>
-          progress.saving ||
-          progress.hasInheritedFiles ||
-          progress.outcome ||
-          progress.unrestorable.length > 0,
-      );
+      const begun = [...handlers.values()].filter(({ progress }) => hasBegun(progress));
       return begun.length > 0 ? [[host, begun.map(({ store, progress }) => [store, progress] as const)]] : [];
     }),
   ),
@@ -44,6 +39,9 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   hostsWithNewKeys: context.machines.hostsWithNewKeys,
   supersededRevisions: getSuperseded(context),
 });
+
+const hasBegun = ({ saving, hasInheritedFiles, outcome, unrestorable }: RestoreProgress): boolean =>
+  Boolean(saving || hasInheritedFiles || outcome) || unrestorable.length > 0;
 
 /** Implements `Provider.resumeApply`. */
 export function resumeApply(

@@ -19,7 +19,9 @@ export function readRetryPolicy(
   const read = (name: keyof RetryPolicy, parse: (value: Value) => number | undefined, error: Diagnostic) => {
     const value = get(name);
     if (value === undefined || isNull(value) || isUnknown(value)) return undefined;
-    return parse(value) ?? void report(name, error);
+    const parsed = parse(value);
+    if (parsed === undefined) report(name, error);
+    return parsed;
   };
   return {
     attempts: read("attempts", parseAttemptCount, invalidAttemptsError) ?? 3,
@@ -28,9 +30,9 @@ export function readRetryPolicy(
 }
 
 function parseAttemptCount({ data }: Value): number | undefined {
-  const number =
-    typeof data === "string" ? Number(data || Number.NaN) : (data as BigFloat | null)?.toNumber?.();
-  return number !== undefined && Number.isInteger(number) && number >= 1 ? number : undefined;
+  const number = typeof data === "string" ? Number(data) : (data as BigFloat | null)?.toNumber?.();
+  const isValid = number !== undefined && Number.isInteger(number) && number >= 1;
+  return isValid ? number : undefined;
 }
 
 const invalidAttemptsError = errorDiagnostic(
@@ -63,7 +65,7 @@ export async function applyWithRetries(
       },
     });
     mayBeComplete ??= latest.mayBeComplete;
-    isHostUntouched &&= latest.isHostUntouched === true;
+    if (latest.isHostUntouched !== true) isHostUntouched = false;
     const response = {
       ...latest,
       isHostUntouched,

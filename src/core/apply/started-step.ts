@@ -33,11 +33,10 @@ export async function startStep(step: DecodedStep): Promise<StartedStep> {
   prefetchRunningCommands(session, step.kind);
   const mayCreateDirectories =
     step.isCreate && !plansAdoption(request.decision) && session.createdDirectories !== undefined;
+  const isRecorded = request.onBegin !== undefined || context.engine !== "embedded";
   const [found, directories, machine] = await Promise.all([
     reading,
-    mayCreateDirectories && (request.onBegin || context.engine !== "embedded")
-      ? predictDirectories(step, reading)
-      : undefined,
+    mayCreateDirectories && isRecorded ? predictDirectories(step, reading) : undefined,
     context.machines.getId(session),
   ]);
   return { ...step, found, machine, changeCount, directories, recreate: false };

@@ -67,10 +67,15 @@ async function inspectFailure(work: DecodedStep, error: unknown): Promise<Failed
   };
   if (step.attempt === "update" && (step.hasEffect || hasUnfinishedRun(kind, progress)))
     return { ...step, hasEffect: true };
-  if (!step.hasEffect && (step.isUnknown || !needsReadAfterFailure(kind, progress))) return step;
-  const attempt = step.attempt === "update" || createdObject(buildPrivateData(work)) ? step.attempt : "adopt";
+  if (!step.hasEffect) {
+    if (step.isUnknown) return step;
+    if (!needsReadAfterFailure(kind, progress)) return step;
+  }
+  const isAdoption = step.attempt !== "update" && !createdObject(buildPrivateData(work));
+  const attempt = isAdoption ? "adopt" : step.attempt;
   const unknown: FailedStep = { ...step, attempt, hasEffect: true, isUnknown: true };
-  return step.isUnknown ? unknown : inspectObject(work, { ...step, attempt }, error).catch(() => unknown);
+  if (step.isUnknown) return unknown;
+  return inspectObject(work, { ...step, attempt }, error).catch(() => unknown);
 }
 
 /**
@@ -81,11 +86,11 @@ async function inspectObject(work: DecodedStep, step: FailedStep, error: unknown
   const { kind } = work;
   const found = await readAfterApply(work, work.desired);
   // If operations remain on an existing object, the next plan finds them and notifies the handlers anyway.
-  if (step.attempt === "update" || step.attempt === "adopt")
-    return {
-      ...step,
-      hasEffect: isStarted(work) && (mayStillBeRunning(error) || (await mayHaveConverged(work, found))),
-    };
+  if (step.attempt === "update" || step.attempt === "adopt") {
+    if (!isStarted(work)) return { ...step, hasEffect: false };
+    const hasEffect = mayStillBeRunning(error) || (await mayHaveConverged(work, found));
+    return { ...step, hasEffect };
+  }
   const keeps = getKeepReason(kind, work.desired, { ...buildPrivateData(work), keepsAccess: true });
   // A tree exists as soon as the step has created its directory, even if the upload wrote no file.
   const hasCreatedPath = kind.occupies.reach === "paths" && isStarted(work) && work.found.state === "absent";

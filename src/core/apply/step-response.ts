@@ -44,10 +44,7 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
   const keepsRevision = typeof priorRevision === "string" && (await isUnchangedUpdate(local, after, filled));
   if (after.idle && !keepsRevision && isUnknown(getFields(filled)!.get("revision")!))
     await recordIndirectChange(step);
-  const isUnchanged =
-    (after.idle !== undefined && !editsDeliveredFile(context, kind, filled, "restored")) ||
-    request.decision?.onboarding?.outcome === "output_only" ||
-    getOnboardingRole(kind.type, filled) === "read";
+  const isUnchanged = leavesHostUnchanged(step, after, filled);
   const hasDrift = data.applied.size > 0 && getDriftMode(filled) === "warn";
   const result = { isIdle: after.idle !== undefined, hasDrift };
   const revised = assignRevision(filled, {
@@ -73,17 +70,31 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
     changeRecords: step.changeRecord.acknowledge("applied"),
   });
   recordPeer(context, kind, { state, private: privateData, isApplied: true });
-  const idle =
-    isUnchanged && declaresAbsence(kind.type, state)
-      ? "not_needed"
-      : (after.idle ?? (after.outcome?.changed === false ? "no_change_reported" : undefined));
-  if (makesLastingChanges(kind.type) && !idle && !isUnchanged && getOwnerRevision(state) !== priorRevision)
+  const idle = isUnchanged && declaresAbsence(kind.type, state) ? "not_needed" : getIdleReason(after);
+  const hasChanged = !idle && !isUnchanged;
+  if (hasChanged && makesLastingChanges(kind.type) && getOwnerRevision(state) !== priorRevision)
     context.restores.recordLastingChange(step.session, kind);
   const diagnostics = [
     ...step.progress.warnings,
     ...warnAboutLostAccess(desired, getFacts(step.found), after.facts),
   ];
   return { state, private: privateData, diagnostics, report: step.progress.report, ...(idle && { idle }) };
+}
+
+/** Checks whether a step has changed nothing on its host, either itself or through the step that delivers its file. */
+function leavesHostUnchanged(
+  { context, kind, request }: StartedStep,
+  { idle }: ConvergeResult,
+  state: Value,
+): boolean {
+  if (idle !== undefined && !editsDeliveredFile(context, kind, state, "restored")) return true;
+  if (request.decision?.onboarding?.outcome === "output_only") return true;
+  return getOnboardingRole(kind.type, state) === "read";
+}
+
+function getIdleReason({ idle, outcome }: ConvergeResult): ApplyResponse["idle"] {
+  if (idle !== undefined) return idle;
+  return outcome?.changed === false ? "no_change_reported" : undefined;
 }
 
 function recordServiceStart(step: StartedStep, { facts: after }: ConvergeResult): void {
@@ -98,7 +109,8 @@ async function recordIndirectChange(step: DecodedStep): Promise<void> {
   const mayBeChanged = step.isCreate
     ? writesChangedFile(step)
     : context.writes.changeCount(getHostIdentity(session)) > 0;
-  const record = mayBeChanged ? step.changeRecord.begin() : undefined;
+  if (!mayBeChanged) return;
+  const record = step.changeRecord.begin();
   if (record === undefined) return;
   const writer = getHousekeepingWriter(session);
   writer.runBeforeNextChange?.(record);

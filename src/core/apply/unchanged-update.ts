@@ -41,7 +41,8 @@ function adoptsDrift({ kind, ignored, data: { applied } }: DecodedStep, state: V
   const intactFlags = attributeEntries(kind.schema).map(([, { writeOnly }]) => writeOnly);
   return [...applied].some(([name, before]) => {
     const now = getFields(state)!.get(name)!;
-    return !ignored.has(name) && !isNull(now) && (intactFlags.includes(name) || !valuesEqual(before, now));
+    if (ignored.has(name) || isNull(now)) return false;
+    return intactFlags.includes(name) || !valuesEqual(before, now);
   });
 }
 
@@ -51,11 +52,14 @@ async function mayBeChangedByEarlierStep(
   state: Value,
 ): Promise<boolean> {
   if (context.writes.changeCount(getHostIdentity(session)) === 0) return false;
-  const [prior, current] = [getFields(request.prior)!, getFields(state)!];
+  const prior = getFields(request.prior)!;
+  const current = getFields(state)!;
   const differs = attributeEntries(kind.schema).some(([name, { observed, volatile }]) => {
-    const [before, now] = [prior.get(name)!, current.get(name)!];
+    if (observed !== true || volatile === true) return false;
+    const before = prior.get(name)!;
+    const now = current.get(name)!;
     const wasManaged = !isNull(before) || data.applied.has(name);
-    return observed === true && volatile !== true && wasManaged && !isNull(now) && !valuesEqual(before, now);
+    return wasManaged && !isNull(now) && !valuesEqual(before, now);
   });
   if (differs) return true;
   const edits = await writeOnlyEdits(context.hashes, kind, request, data);

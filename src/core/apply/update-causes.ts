@@ -19,7 +19,7 @@ export async function determineUpdateChanges(step: DecodedStep): Promise<ChangeC
   const { context, kind, request, data, ignored } = step;
   const { schema } = kind;
   const { decision, sensitivePaths, config, prior, planned } = request;
-  const unfinished = data.unsettled === true && ({ isUnfinished: true } as const);
+  const unfinished = data.unsettled === true ? ({ isUnfinished: true } as const) : {};
   if (context.engine === "embedded" && decision !== undefined) {
     const { edits, dependencies = [] } = decision;
     return { changes: toSettingChanges(edits, schema, sensitivePaths), dependencies, ...unfinished };

@@ -30,14 +30,12 @@ export function verifyObject(kind: StepKind, desired: PlainObject, after: ReadRe
     throw mismatch("the expected result was not found on the host");
   const { facts } = after;
   const observed = observeObject(kind, desired, facts);
-  const wrong = attributeEntries(kind.schema).find(
-    ([name, attribute]) =>
-      attribute.observed &&
-      // The apply does not control a value that is only recorded and that can change at any time.
-      !(attribute.recorded && attribute.volatile) &&
-      desired[name] !== null &&
-      !isDeepStrictEqual(desired[name], observed[name]),
-  );
+  const wrong = attributeEntries(kind.schema).find(([name, attribute]) => {
+    if (!attribute.observed || desired[name] === null) return false;
+    // The apply does not control a value that is only recorded and that can change at any time.
+    if (attribute.recorded && attribute.volatile) return false;
+    return !isDeepStrictEqual(desired[name], observed[name]);
+  });
   if (wrong !== undefined) {
     const [name] = wrong;
     const differences = describeDifferences(kind, name, { expected: desired, found: observed }, { facts });
@@ -47,7 +45,8 @@ export function verifyObject(kind: StepKind, desired: PlainObject, after: ReadRe
     }
     const setting = quoted(displayName(kind.schema, name));
     const withoutValues = `${setting} does not have the expected value`;
-    const [actual, expected] = [formatValue(observed[name]), formatValue(desired[name])];
+    const actual = formatValue(observed[name]);
+    const expected = formatValue(desired[name]);
     // A derived value such as a content hash would be misleading if shown as the value of the setting. A long value is
     // omitted instead of truncated, because the engine could not mask a truncated secret.
     const isDerived = setting !== quoted(name);
