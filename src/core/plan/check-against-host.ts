@@ -161,8 +161,7 @@ async function inspectStep(step: CheckedStep) {
     : read());
   const host = getHostIdentity(session);
   await context.plannedChanges.on(host).changes.whenDecided();
-  const created = isNew && privateDataForCreate(kind.schema, priorPrivate, String(object.id), undefined);
-  const isResumed = created !== false && decodePlanned(created).begun === true;
+  const resumed = isNew ? findResumedCreate(step) : undefined;
   return {
     ...step,
     found,
@@ -171,9 +170,9 @@ async function inspectStep(step: CheckedStep) {
     /** The facts for each of `needs`. */
     needed,
     /** Whether an interrupted run began to create the object, so that it is not adopted. */
-    isResumed,
+    isResumed: resumed !== undefined,
     /** The change as the apply will receive it. */
-    change: { ...step, priorPrivate: isResumed ? created : priorPrivate },
+    change: { ...step, priorPrivate: resumed ?? priorPrivate },
     stored: isNull(prior)
       ? undefined
       : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)),
@@ -183,6 +182,12 @@ async function inspectStep(step: CheckedStep) {
       step.followsOtherHosts === true || context.plannedChanges.on(host).changes.hasOthers(step.instance),
     run: getRunContext(context, session),
   };
+}
+
+/** Returns the private data for a create that an interrupted run has begun, or undefined for any other create. */
+function findResumedCreate({ kind, priorPrivate, object }: CheckedStep): Uint8Array | undefined {
+  const created = privateDataForCreate(kind.schema, priorPrivate, String(object.id), undefined);
+  return decodePlanned(created).begun === true ? created : undefined;
 }
 
 /**
@@ -252,11 +257,10 @@ function withPathRefusal(
   operations: ExpectedOperations,
 ): readonly Diagnostic[] {
   const refusal = operations?.find((one) => one.do === "refuse");
+  if (refusal?.failureCause !== "unsafe-path") return checked;
   // Without other changes, the review always confirms the deferred error.
   const isReported = !hasOthers || hasErrors(checked) || found.state === "unreadable";
-  return refusal?.failureCause !== "unsafe-path" || isReported
-    ? checked
-    : [...checked, asDiagnostic(refusal)];
+  return isReported ? checked : [...checked, asDiagnostic(refusal)];
 }
 
 function runKindCheck(step: InspectedStep, hasOtherChanges: boolean): readonly Diagnostic[] {
@@ -288,9 +292,8 @@ async function getForecast(
   // An empty list of pending paths is the stronger forecast, because it also holds after earlier changes.
   if (paths?.length !== 0 && operations?.length === 0 && !(await lacksLaterEdits(step))) return upToDate;
   if (paths !== undefined) return { outcome: "up_to_date_without", paths };
-  return operations?.length && (await onlyReleasesParts(step))
-    ? { outcome: "up_to_date_if_shared" }
-    : undefined;
+  if (operations === undefined || operations.length === 0) return undefined;
+  return (await onlyReleasesParts(step)) ? { outcome: "up_to_date_if_shared" } : undefined;
 }
 
 /** The step that delivers a file also applies the later edits, which are not among its own operations. */
@@ -328,11 +331,12 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
   const ignored =
     isNew && !isResumed ? findIgnoredOnAdoption(kind, planned, object, found) : new Set<string>();
   const effective = isWhollyKnown(config) ? withHostValues(kind, object, found, ignored) : object;
+  const prior = isNew ? undefined : step.stored;
   const getOperations = (known: PlainObject) =>
     buildApplyOperations(kind, {
       object: preserveIgnoredSettings(kind, known, facts, ignored),
       found,
-      prior: isNew ? undefined : step.stored,
+      prior,
       removals,
     });
   const request = { ...toPlanRequest(kind, object), facts, localFiles: step.local };
@@ -340,7 +344,7 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
     ...getSideEffects(kind, found, effective, removals, {
       changes: step.changes,
       localFiles: step.local,
-      ...(!isNew && step.stored && { prior: step.stored }),
+      ...(prior && { prior }),
     }),
     contents: listContentHashes(kind.schema).some((name) => ignored.has(name))
       ? undefined
@@ -356,7 +360,8 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
  */
 function predictAttributes(step: InspectedStep): Pick<PlanCheckResult, "planned"> {
   const { context, kind, session, instance, object, planned, found, run } = step;
-  if (kind.plan?.predict === undefined || (step.cover && context.walk.applyPhase === "no")) return {};
+  if (kind.plan?.predict === undefined) return {};
+  if (step.cover && context.walk.applyPhase === "no") return {};
   const isEnabledNow = wasSkipped(getFields(step.prior)) && !(object.when instanceof Unknown);
   const isCreated = step.isNew && (step.decision.action === "create" || isEnabledNow);
   if (!isCreated && !pinnedAttributes(kind.schema).some((name) => object[name] instanceof Unknown)) return {};
@@ -375,13 +380,10 @@ function predictAttributes(step: InspectedStep): Pick<PlanCheckResult, "planned"
     isCreated ? instance : `${instance} ${JSON.stringify(step.stored?.revision)}`,
     current,
   );
-  const predicted = [
-    ...Object.entries(repeated).filter(([name]) => !isDeferred(name)),
-    // The wait is over. An unknown value would be rejected if the first plan did not notice a concurrent wait.
-    ...(context.walk.applyPhase === "yes"
-      ? Object.entries(current).filter(([name]) => isDeferred(name))
-      : []),
-  ];
+  const predicted = Object.entries(repeated).filter(([name]) => !isDeferred(name));
+  // The wait is over. An unknown value would be rejected if the first plan did not notice a concurrent wait.
+  if (context.walk.applyPhase === "yes")
+    predicted.push(...Object.entries(current).filter(([name]) => isDeferred(name)));
   const open = plainObject(planned);
   const known = predicted.filter(
     ([name]) => open[name] instanceof Unknown && !kind.schema.attributes[name]?.volatile,

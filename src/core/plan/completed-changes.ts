@@ -27,7 +27,7 @@ export function recordCompletedChange(
   { decision, planned: after, realNames, currentFiles, addSecrets }: PlanResponse,
 ): void {
   if (decision.action === "none") return;
-  const edits = affectsOtherSteps(type) && { currentFiles, addSecrets };
+  const edits = affectsOtherSteps(type) ? { currentFiles, addSecrets } : {};
   context.walk.changedTypes.add(type);
   listCompletedChanges(context, isNull(after) ? before : after).push({
     type,
@@ -41,15 +41,13 @@ export function recordCompletedChange(
 }
 
 /** Returns the transitions of a change that precedes the instance which is being planned. */
-export const toEarlierTransitions = memoize((change: PlacedChange): readonly Transition[] =>
-  [
-    ...(deletesObject(change) ? [toRemoval(change)] : []),
-    ...(appliesObject(change) ? [toApply(change)] : []),
-  ].map(
-    // The plan must show every change that the apply may make, so an unknown condition counts as true.
-    (transition) => ({ ...transition, runsFirst: true, isCertain: true }),
-  ),
-);
+export const toEarlierTransitions = memoize((change: PlacedChange): readonly Transition[] => {
+  const transitions: Transition[] = [];
+  if (deletesObject(change)) transitions.push(toRemoval(change));
+  if (appliesObject(change)) transitions.push(toApply(change));
+  // The plan must show every change that the apply may make, so an unknown condition counts as true.
+  return transitions.map((transition) => ({ ...transition, runsFirst: true, isCertain: true }));
+});
 
 /** Checks whether a resource type has a setting with the option `affectsOtherSteps`. */
 export const affectsOtherSteps = (type: string): boolean => {

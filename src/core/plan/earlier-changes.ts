@@ -40,8 +40,11 @@ export class EarlierChanges {
     let isOpen = true;
     this.#undecided++;
     return () => {
-      if (isOpen && --this.#undecided === 0) for (const resolve of this.#waiting.splice(0)) resolve();
+      if (!isOpen) return;
       isOpen = false;
+      this.#undecided--;
+      if (this.#undecided > 0) return;
+      for (const resolve of this.#waiting.splice(0)) resolve();
     };
   }
 
@@ -61,7 +64,8 @@ export class EarlierChanges {
 
   /** Checks whether any other instance has been announced. */
   hasOthers(instance: string): boolean {
-    return this.#instances.size > (this.#instances.has(instance) ? 1 : 0);
+    if (this.#instances.has(instance)) return this.#instances.size > 1;
+    return this.#instances.size > 0;
   }
 
   /** Records that an instance has changed the host, and returns the number of announced instances that have not. */

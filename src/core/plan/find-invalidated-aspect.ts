@@ -28,13 +28,13 @@ import { getSecretAdder } from "./plan-response.ts";
  * steps are planned concurrently, so that they share their round trips.
  */
 export function mayInvalidate(earlierType: string, laterType: string): boolean {
-  const [earlier, later] = [kinds.get(earlierType), kinds.get(laterType)];
+  const earlier = kinds.get(earlierType);
+  const later = kinds.get(laterType);
   if (earlier?.role !== "step" || later?.role !== "step") return false;
   if (later.plan?.choosesFrom) return earlier.occupies.reach !== undefined && !earlier.plan?.choosesFrom;
   if (typeof later.occupies.reach === "function") return false;
-  return (
-    affectsOtherSteps(earlierType) || (earlier.occupies.reach === "paths" && affectsOtherSteps(laterType))
-  );
+  if (affectsOtherSteps(earlierType)) return true;
+  return earlier.occupies.reach === "paths" && affectsOtherSteps(laterType);
 }
 
 /** Returns the setting whose object an earlier change alters, if a step would otherwise leave its host unchanged or follow an outdated choice. */
@@ -59,12 +59,7 @@ export function findInvalidatedAspect(
     ...getSecretAdder(kind, planned, config),
   };
   if (!isEnabledObject(planned) || isKeptByLiveCondition(getFields(config))) return undefined;
-  const isStored = decision.action === "none" || decision.action === "update";
-  const sources =
-    (kind.role === "step" &&
-      isStored &&
-      kind.plan?.choosesFrom?.(toObjectRequest(kind, plainObject(planned)))) ||
-    [];
+  const sources = listChoiceSources(kind, { decision, planned });
   if (sources.length === 0 && appliesObject(change)) return undefined;
   // The repeated step could revert a change on the host that its drift policy tolerates.
   const { mode, ignore } = parseDriftPolicy(getFields(planned)!);
@@ -78,6 +73,16 @@ export function findInvalidatedAspect(
   // With `-untrusted`, a repeated edit would reveal that the file contains a match.
   if (!isCheckoutUntrusted() && step.claims.some((claim) => isUndone(claim, earlier))) return "file";
   return findInvalidatedClaim(new HostChanges(earlier.flatMap(toEarlierTransitions)), step)?.setting;
+}
+
+/** Returns the objects from which a stored step has chosen its value. See `plan.choosesFrom`. */
+function listChoiceSources(
+  kind: Kind,
+  { decision, planned }: Pick<PlannedValuesAndAction, "decision" | "planned">,
+): readonly Claim["key"][] {
+  const isStored = decision.action === "none" || decision.action === "update";
+  if (kind.role !== "step" || !isStored) return [];
+  return kind.plan?.choosesFrom?.(toObjectRequest(kind, plainObject(planned))) ?? [];
 }
 
 /** Removals do not count, because an external engine does not plan them again during the apply. */

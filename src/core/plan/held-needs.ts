@@ -32,7 +32,8 @@ export function checkHeldNeeds(
   const { heldMissing, held: heldSteps } = context.plannedChanges.on(host);
   const change = { type: kind.type, decision, before: prior, after: planned };
   const unrepaired = kind.role === "action" ? heldSteps : [];
-  if (heldMissing.length + unrepaired.length === 0 || !appliesObject(change)) return undefined;
+  if (heldMissing.length === 0 && unrepaired.length === 0) return undefined;
+  if (!appliesObject(change)) return undefined;
   const realNames = context.names.of(host);
   const needs =
     kind.role === "step" ? listClaims(kind, planned, { realNames }) : listHandlerNeeds(kind, planned);

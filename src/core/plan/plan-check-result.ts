@@ -72,19 +72,17 @@ export function getSideEffects(
     localFiles,
   }: Pick<PlanContext, "changes" | "prior"> & { localFiles?: LocalFiles } = {},
 ): Pick<PlanCheckResult, "besides"> {
-  const besides =
-    found.state === "present"
-      ? kind.plan?.sideEffects?.({
-          ...toPlanRequest(kind, object),
-          facts: found.facts,
-          removals,
-          changes,
-          localFiles,
-          prior: prior && withDefaults(kind, prior),
-        })
-      : undefined;
-  const isEmpty =
-    besides === undefined || (besides.text.length === 0 && !besides.removes && !besides.keepsVersions);
+  if (found.state !== "present") return {};
+  const besides = kind.plan?.sideEffects?.({
+    ...toPlanRequest(kind, object),
+    facts: found.facts,
+    removals,
+    changes,
+    localFiles,
+    prior: prior && withDefaults(kind, prior),
+  });
+  if (besides === undefined) return {};
+  const isEmpty = besides.text.length === 0 && !besides.removes && !besides.keepsVersions;
   return isEmpty ? {} : { besides: { removes: [], ...besides } };
 }
 

@@ -56,8 +56,8 @@ export async function checkPlan(
 ): Promise<PlanCheckResult> {
   const { planned, decision, diagnostics, config, prior } = input;
   const isUnchanged = decision.action === "none";
-  if ((isUnchanged && !mayExpose(kind, input)) || decision.action === "delete" || hasErrors(diagnostics))
-    return emptyCheckResult;
+  if (isUnchanged && !mayExpose(kind, input)) return emptyCheckResult;
+  if (decision.action === "delete" || hasErrors(diagnostics)) return emptyCheckResult;
   const session = tryGetSession(context, planned);
   if (session === undefined) return emptyCheckResult;
   if ("diagnostics" in session) return session;
@@ -66,12 +66,12 @@ export async function checkPlan(
     input.sensitivePaths,
   );
   const object = kind.role === "action" ? written : withAdvisorySettings(kind, written, config);
-  if (isUnchanged && kind.role === "step")
-    return wasSkipped(getFields(planned)) || context.machines.hasFailed(session)
-      ? emptyCheckResult
-      : checkUnchangedStep({ ...input, context, kind, session, object }).catch((error) =>
-          handleHostError(context, session, error),
-        );
+  if (isUnchanged && kind.role === "step") {
+    if (wasSkipped(getFields(planned)) || context.machines.hasFailed(session)) return emptyCheckResult;
+    return checkUnchangedStep({ ...input, context, kind, session, object }).catch((error) =>
+      handleHostError(context, session, error),
+    );
+  }
   const { changes } = context.plannedChanges.on(getHostIdentity(session));
   const instance = getChangeKey(kind.type, object.id);
   changes.announce(instance);
@@ -127,34 +127,35 @@ async function checkStep(
   const isNew = isObservable(kind.schema) && isNewObject(decision.action, prior, object);
   const needs = listRequirements(kind, object, local);
   try {
-    const checksRunConditions =
-      decision.action === "update"
-        ? isEnabledObject(prior) && object.revision instanceof Unknown
-        : decision.action === "create" && input.checksRunConditions === true;
+    const checksRunConditions = mustCheckRunConditions(input, object);
     const isReplaced = decision.action === "create" && input.priorPrivate.length > 0;
-    if (
-      (checksRunConditions || isReplaced) &&
-      (await isSkippedByRunCondition(context, session, kind, object))
-    ) {
+    const mayBeSkipped = checksRunConditions || isReplaced;
+    if (mayBeSkipped && (await isSkippedByRunCondition(context, session, kind, object))) {
       if (checksRunConditions) return { diagnostics: [], forecast: upToDate };
       // A replaced command and its stored output are deleted before the new one could refuse to be skipped.
       const found = await context.facts.read(session, kind, object, "refresh");
       const [first] = buildApplyOperations(kind, { object, found });
       if (first?.do === "refuse") return { diagnostics: [asDiagnostic(first)] };
     }
-    const checking =
-      hasPlanCheck(kind) ||
-      mayExpose(kind, input) ||
-      kind.plan?.editedFiles !== undefined ||
-      needs.length > 0 ||
-      isNew
-        ? checkAgainstHost({ ...input, context, kind, session, object, instance, needs, isNew })
-        : checkPrivilegeEscalation(context, session);
+    const hasOwnCheck = hasPlanCheck(kind) || mayExpose(kind, input) || kind.plan?.editedFiles !== undefined;
+    const readsHost = hasOwnCheck || needs.length > 0 || isNew;
+    const checking = readsHost
+      ? checkAgainstHost({ ...input, context, kind, session, object, instance, needs, isNew })
+      : checkPrivilegeEscalation(context, session);
     // An update that keeps the revision does not affect the host.
     return await (object.revision instanceof Unknown ? withPaths(checking, isNew) : checking);
   } catch (error) {
     return handleHostError(context, session, error);
   }
+}
+
+/** Checks whether the plan evaluates a step's run conditions, to forecast whether the apply will skip it. */
+function mustCheckRunConditions(
+  { decision, prior, checksRunConditions }: PlanCheckInput,
+  { revision }: PlainObject,
+): boolean {
+  if (decision.action === "update") return isEnabledObject(prior) && revision instanceof Unknown;
+  return decision.action === "create" && checksRunConditions === true;
 }
 
 /**

@@ -71,20 +71,16 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     if (tainted !== undefined) return planResource(context, { ...given, priorPrivate: tainted });
     const cover =
       request.cover === undefined ? findPendingCover(context, kind, request, own.planned) : request.cover;
-    const aspect = findInvalidatedAspect(context, kind, own, request.config, cover);
-    const joinsRun = request.joinsRun && !isUnknown(getFields(own.planned)!.get("revision")!);
-    const reason: Reason | undefined = aspect
-      ? { kind: "invalidated", aspect }
-      : joinsRun
-        ? { kind: "shared_run" }
-        : undefined;
-    const decided = reason
-      ? withReason(await decideChange(context, kind, { ...request, unsettled: true }, data, local), reason)
-      : isRepeated && own.decision.action === "update"
-        ? withReason(own, { kind: "condition" })
-        : defersFacts
-          ? deferFacts(kind, own)
-          : own;
+    const reason = findReasonToRepeat(context, kind, request, own, cover);
+    let decided = own;
+    if (reason !== undefined) {
+      const repeated = await decideChange(context, kind, { ...request, unsettled: true }, data, local);
+      decided = withReason(repeated, reason);
+    } else if (isRepeated && own.decision.action === "update") {
+      decided = withReason(own, { kind: "condition" });
+    } else if (defersFacts) {
+      decided = deferFacts(kind, own);
+    }
     const outcome = cover
       ? { ...decided, decision: { ...decided.decision, cover } }
       : withInheritedValues(context, kind, request, decided);
@@ -130,6 +126,21 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
   }
 }
 
+/** Returns the reason why other changes of the run make an instance run again, if they do. */
+function findReasonToRepeat(
+  context: ProviderContext,
+  kind: Kind,
+  { config, joinsRun }: PlanRequest,
+  own: PlannedValuesAndAction,
+  cover: string | null | undefined,
+): Reason | undefined {
+  const aspect = findInvalidatedAspect(context, kind, own, config, cover);
+  if (aspect) return { kind: "invalidated", aspect };
+  if (!joinsRun) return undefined;
+  const runsAnyway = isUnknown(getFields(own.planned)!.get("revision")!);
+  return runsAnyway ? undefined : { kind: "shared_run" };
+}
+
 /** Starts to identify the host of a new instance, which the plan check will need. That check also reports any failure. */
 function startLogin(context: ProviderContext, { prior, config }: PlanRequest): void {
   const fields = getFields(config)!;
@@ -146,11 +157,10 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
   const { config, prior, priorPrivate } = request;
   if (isNull(prior) || isNull(config) || !cachesResults(kind) || mayExpose(kind, request)) return undefined;
   const data = decodePrivate(kind.schema, priorPrivate);
-  const outcome = haveSameField("ssh", config, prior)
-    ? decideAtOnce(context, kind, request, data)
-    : undefined;
-  if (outcome?.decision.action !== "none" || findInvalidatedAspect(context, kind, outcome, config))
-    return undefined;
+  if (!haveSameField("ssh", config, prior)) return undefined;
+  const outcome = decideAtOnce(context, kind, request, data);
+  if (outcome?.decision.action !== "none") return undefined;
+  if (findInvalidatedAspect(context, kind, outcome, config)) return undefined;
   const { planned, decision, diagnostics } = outcome;
   if (findPendingCover(context, kind, request, planned) !== undefined) return undefined;
   recordPlanned(context, kind, request, planned, data);
@@ -177,10 +187,9 @@ function planHeld(
   // The engine plans the new object of a replacement next.
   if (data.isMissing && action === "replace") return response;
   if (!isHeld) {
-    const error = hasErrors(outcome.diagnostics)
-      ? undefined
-      : checkHeldNeeds(context, kind, request.prior, outcome);
-    return error && { ...response, diagnostics: [error] };
+    if (hasErrors(outcome.diagnostics)) return undefined;
+    const error = checkHeldNeeds(context, kind, request.prior, outcome);
+    return error === undefined ? undefined : { ...response, diagnostics: [error] };
   }
   recordPlanned(context, kind, request, outcome.planned, data);
   return {
@@ -221,12 +230,8 @@ function runsOnLiveCondition({ schema }: Kind, { config, prior }: PlanRequest): 
   if (conditions.length === 0 || isNull(config) || isNull(prior)) return false;
   const fields = getFields(config)!;
   const hasCondition = conditions.some((name) => !isNull(fields.get(name)!));
-  return (
-    hasLiveCondition(fields) &&
-    !hasCondition &&
-    !isSkippedByCondition(fields) &&
-    !wasSkipped(getFields(prior))
-  );
+  if (!hasLiveCondition(fields) || hasCondition) return false;
+  return !isSkippedByCondition(fields) && !wasSkipped(getFields(prior));
 }
 
 /** Gives the reason for an update that was planned like one that had been interrupted. */
@@ -247,6 +252,9 @@ async function decideIgnoringPaths(
   local: LocalFiles,
 ): Promise<PlannedValuesAndAction> {
   const config = isNull(request.config) ? undefined : withStoredPaths(context, kind, request, data);
-  const outcome = config && (await decideChange(context, kind, { ...request, config }, data, local));
-  return outcome?.decision.action === "none" ? outcome : decideChange(context, kind, request, data, local);
+  if (config !== undefined) {
+    const outcome = await decideChange(context, kind, { ...request, config }, data, local);
+    if (outcome.decision.action === "none") return outcome;
+  }
+  return decideChange(context, kind, request, data, local);
 }

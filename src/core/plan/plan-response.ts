@@ -81,48 +81,42 @@ export async function buildPlanResponse(
     : checkResult.diagnostics;
   const reported = [...diagnostics, ...checked, ...removalErrors, ...(removalResult?.diagnostics ?? [])];
   const guarded = await checkGuardedPlan(concealed, kind, request, data, outcome, reported);
-  const notifiesRestore =
-    listRestoringHandlers(planned) !== undefined &&
-    !leavesHostUnchanged(kind.type) &&
-    typeof getOwnerRevision(planned) !== "string" &&
-    !wasSkipped(getFields(planned));
+  const notifiesRestore = notifiesRestoringHandlers(kind, planned);
   const session = notifiesRestore ? findSession(context, getSshBlock(planned)) : undefined;
   const handler =
     decision.action === "none" ? undefined : recordHandler(context, kind, { ...request, planned });
-  const besides = [
-    // The refresh has already reported a host that cannot be read.
-    ...(handler ? await describeReturnedFiles(context, handler).catch(() => []) : []),
-    ...(removalResult?.removalNotes ?? []),
-    ...[removalResult, checkResult, ...guarded].flatMap((one) => visibleSideEffects(one?.besides)),
-    ...(checkResult.found === "different" && lacksInheritedValue(kind.schema, planned)
-      ? ["may already be up to date, which only the apply can determine"]
-      : []),
-    ...(notifiesRestore && listRestoringHandlers(planned)!.length === 0 && !isUpToDate(checkResult)
-      ? [unrestorableNote]
-      : []),
-  ];
+  const besides: string[] = [];
+  // The refresh has already reported a host that cannot be read.
+  if (handler) besides.push(...(await describeReturnedFiles(context, handler).catch(() => [])));
+  besides.push(...(removalResult?.removalNotes ?? []));
+  const results = [removalResult, checkResult, ...guarded];
+  besides.push(...results.flatMap((one) => visibleSideEffects(one?.besides)));
+  if (checkResult.found === "different" && lacksInheritedValue(kind.schema, planned))
+    besides.push("may already be up to date, which only the apply can determine");
+  const isUnrestorable = notifiesRestore && listRestoringHandlers(planned)!.length === 0;
+  if (isUnrestorable && !isUpToDate(checkResult)) besides.push(unrestorableNote);
   const fileDiffs = getVisibleFileDiffs(kind, request, planned, [removalResult, checkResult]);
   const ownPrivate =
     decision.action === "delete" && isBeforeAction(request.prior)
       ? planBeforeActionDeletion(context, request)
       : withCover(kind, plannedPrivate(kind, request, outcome, checkResult), decision);
+  const deletesData = applyDeletesData(kind, request.config, outcome, checkResult);
+  const isIsolatedChange = decision.action !== "none" && isIsolated(context, kind, { ...request, planned });
+  const isRestored =
+    session !== undefined &&
+    kind.role === "step" &&
+    findRestoredMarker({ context, session, kind }, planned) !== undefined;
   return {
     planned: checkResult.planned ?? planned,
     decision: {
       ...decision,
       ...getObjectFindings(checkResult, fileDiffs),
       ...(besides.length === 0 ? {} : { besides }),
-      ...(checkResult.besides?.keepsVersions && { keepsVersions: true }),
-      ...(checkResult.reach && { reach: checkResult.reach }),
-      ...(checkResult.covers?.length && { covers: checkResult.covers }),
-      ...(checkResult.forecast && { forecast: checkResult.forecast }),
+      ...getChangeFindings(checkResult),
       ...(removalResult && getRemovalFindings(removalResult, isUndone)),
-      ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
-      ...(decision.action !== "none" &&
-        isIsolated(context, kind, { ...request, planned }) && { isIsolated: true }),
-      ...(session &&
-        kind.role === "step" &&
-        findRestoredMarker({ context, session, kind }, planned) && { isRestored: true }),
+      ...(deletesData && { deletesData }),
+      ...(isIsolatedChange && { isIsolated: true }),
+      ...(isRestored && { isRestored }),
       ...(isUndone ? {} : getKeepDecision(context, kind, request, data, decision)),
     },
     diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
@@ -143,6 +137,13 @@ export async function buildPlanResponse(
   };
 }
 
+/** Checks whether a step changes its host, and notifies handlers that restore files after a failure. */
+function notifiesRestoringHandlers(kind: Kind, planned: Value): boolean {
+  if (listRestoringHandlers(planned) === undefined || leavesHostUnchanged(kind.type)) return false;
+  const keepsRevision = typeof getOwnerRevision(planned) === "string";
+  return !keepsRevision && !wasSkipped(getFields(planned));
+}
+
 const listShownObjects = (result: PlanCheckResult | undefined): readonly string[] | undefined =>
   result?.successors ?? result?.besides?.removes;
 
@@ -159,6 +160,14 @@ function getObjectFindings(checkResult: PlanCheckResult, fileDiffs: readonly Fil
     ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
   };
 }
+
+/** Returns the fields of a decision that describe the effects of the change. */
+const getChangeFindings = ({ besides, reach, covers, forecast }: PlanCheckResult) => ({
+  ...(besides?.keepsVersions && { keepsVersions: true as const }),
+  ...(reach && { reach }),
+  ...(covers?.length && { covers }),
+  ...(forecast && { forecast }),
+});
 
 /** Returns the fields of a decision that describe the removal of the prior object. */
 const getRemovalFindings = (
@@ -217,13 +226,14 @@ function getKeepDecision(
     action === "replace" ||
     (action === "update" && isSkippedByCondition(getFields(config)!));
   if (!ends || wasSkipped(getFields(prior))) return {};
-  if (kind.role === "action" && (action === "update" || !isBeforeAction(prior))) return {};
-  const keeps =
-    kind.role === "action"
-      ? findReasonNotToRun(context, request)
-      : getKeepReason(kind, plainObject(prior), data, config);
+  if (kind.role === "action") {
+    if (action === "update" || !isBeforeAction(prior)) return {};
+    const keeps = findReasonNotToRun(context, request);
+    return keeps === undefined ? {} : { keeps };
+  }
+  const keeps = getKeepReason(kind, plainObject(prior), data, config);
   if (keeps !== undefined) return { keeps };
-  const revokes = kind.role === "step" && classifyRevocation(kind, plainObject(prior), data);
+  const revokes = classifyRevocation(kind, plainObject(prior), data);
   return revokes ? { revokes } : {};
 }
 

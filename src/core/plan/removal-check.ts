@@ -67,10 +67,9 @@ export async function checkRemoval(
   const data = decodePrivate(kind.schema, priorPrivate);
   const keeps = getKeepReason(kind, stored, data, planned);
   if (keeps === "no_object") return emptyCheckResult;
+  const mayStayByDefault = keeps === undefined ? isKeptByDefault(kind, stored) : keeps === "default";
   const mayLeaveAccess =
-    (keeps === "default" || (keeps === undefined && isKeptByDefault(kind, stored))) &&
-    kind.removal?.leavesAccess !== undefined &&
-    !isDeclaredAbsent(stored);
+    mayStayByDefault && kind.removal?.leavesAccess !== undefined && !isDeclaredAbsent(stored);
   if (keeps !== undefined && !mayLeaveAccess && !editsDeliveredFile(context, kind, prior, "restoring"))
     return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.
@@ -112,12 +111,13 @@ export async function checkRemoval(
       (forecast ?? edits).needsNoOperation &&
       !unread.needsNoOperation &&
       (await mayBeRolledBack({ context, session, kind }, stored));
+    const hasRemainingWork = (edits.needsNoOperation && mayRemoveDirectories) || isRepeated;
     return {
       ...unread,
       ...checkResult,
       ...edits,
       ...forecast,
-      ...(((edits.needsNoOperation && mayRemoveDirectories) || isRepeated) && { needsNoOperation: false }),
+      ...(hasRemainingWork && { needsNoOperation: false }),
       removalNotes,
       leavesAccess,
       diagnostics: [...checkResult.diagnostics, ...left],
@@ -232,7 +232,7 @@ async function checkAbsentState(
     found,
     context: {
       prior,
-      removals: removals,
+      removals,
       hasOtherChanges: mayFollow,
       ...getRunContext(context, session),
     },
