@@ -38,7 +38,8 @@ export function inspectAnsibleInputs(
   prior: Value,
   scans: AnsibleScans,
 ): Promise<InspectedProject> | undefined {
-  const [names, fields] = [listFlaggedSettings(kind, "localInputs"), getFields(object)!];
+  const names = listFlaggedSettings(kind, "localInputs");
+  const fields = getFields(object)!;
   if (names.length === 0 || isSkippedByCondition(fields)) return undefined;
   if (names.some((name) => isUnknown(fields.get(name)!))) return undefined;
   const entries = names.map((name) => [kind.schema.attributes[name]!.localInputs, fields.get(name)!.data]);
@@ -96,10 +97,11 @@ async function scanInputs(sources: AnsibleSources): Promise<InputScan> {
     return { otherInputs, otherInputsHash: (await hashOtherInputs(otherInputs, root, sha256)).join(" ") };
   });
   return async (host, stored) => {
-    const why = host && inputs.explainExclusion(host);
+    const why = host ? inputs.explainExclusion(host) : undefined;
     if (why) return { state: "unreadable", why };
     const others = stored?.sha256 === sha256 ? stored.others : [];
-    const [before, now] = [stored?.othersHash?.split(" "), await hashStored(JSON.stringify(others))];
+    const before = stored?.othersHash?.split(" ");
+    const now = await hashStored(JSON.stringify(others));
     const changedInputs = splitOtherInputs(others).flatMap((names, i) =>
       now[i] && now[i] !== before?.[i] ? names : [],
     );

@@ -103,14 +103,12 @@ export function createFactReader(
       return results.then((all) => all.get(key) as ReadResult<F>);
     }
     const items = split.lookups.map((part) => enqueue(session, type, part, part.query, acts));
-    return items.length === 1
-      ? items[0]!.results.then((all) => joinResults(split, [all.get(items[0]!.key)!]))
-      : Promise.all(items.map(({ results }) => results)).then((responses) =>
-          joinResults(
-            split,
-            items.map(({ key }, i) => responses[i]!.get(key)!),
-          ),
-        );
+    if (items.length === 1)
+      return items[0]!.results.then((all) => joinResults(split, [all.get(items[0]!.key)!]));
+    return Promise.all(items.map(({ results }) => results)).then((responses) => {
+      const parts = items.map(({ key }, i) => responses[i]!.get(key)!);
+      return joinResults(split, parts);
+    });
   }
 
   function read<F, S extends Plain>(
@@ -146,9 +144,9 @@ export function createFactReader(
       return query(session, kind, part.subject, acts).then((found) =>
         complete(found.state === "present" ? { ...found, facts: part.merge(found.facts) } : found),
       );
-    return recent !== undefined && (acts || look === "plan_check")
-      ? Promise.resolve(complete(recent as ReadResult<F>))
-      : query(session, kind, subject, acts).then(complete);
+    const mayReuse = acts || look === "plan_check";
+    if (mayReuse && recent !== undefined) return Promise.resolve(complete(recent as ReadResult<F>));
+    return query(session, kind, subject, acts).then(complete);
   }
 
   return {
@@ -179,7 +177,8 @@ function createQueryBatcher() {
     const bySession = open.getOrInsertComputed(session, () => new Map());
     const existing = bySession.get(key);
     if (existing !== undefined) return existing;
-    const [types, subjects] = [new Set<string>(), new Map<string, Plain>()];
+    const types = new Set<string>();
+    const subjects = new Map<string, Plain>();
     const results = nextTurn().then(() => {
       bySession.delete(key);
       if (bySession.size === 0) open.delete(session);

@@ -23,7 +23,8 @@ export async function findHiddenText(
   const session = findSession(context, getSshBlock(object));
   if (session === undefined) return undefined;
   try {
-    const [kind, settings] = [context.kinds.get(type), plainObject(object)];
+    const kind = context.kinds.get(type);
+    const settings = plainObject(object);
     if (kind?.role === "step" && listHiddenSettings(kind, settings).length > 0) {
       const found = await context.facts.read(session, kind, settings, "verify");
       return found.state === "present" ? revealPrivateValues(kind, settings, found.facts) : undefined;

@@ -50,7 +50,8 @@ async function readHash(path: string): Promise<string> {
   let chunks = 0;
   for (const chunk of readChunksSync(path, buffer)) {
     hash.update(chunk);
-    if (++chunks % chunksPerTurn === 0) await setImmediate();
+    chunks++;
+    if (chunks % chunksPerTurn === 0) await setImmediate();
   }
   return hash.digest("hex");
 }

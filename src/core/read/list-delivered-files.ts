@@ -22,14 +22,15 @@ export async function listDeliveredFiles(
 ): Promise<ReadonlySet<string> | undefined> {
   // An untrusted configuration could name any archive or repository on the host.
   if (kind.role !== "step" || kind.delivery === undefined || isCheckoutUntrusted()) return undefined;
-  const [session, settings] = [findSession(context, getSshBlock(planned)), plainObject(planned)];
+  const session = findSession(context, getSshBlock(planned));
+  const settings = plainObject(planned);
   if (session === undefined || context.machines.hasFailed(session) || settings.id instanceof Unknown)
     return undefined;
   try {
     // This purpose skips the follow-up query, which may contact a remote repository.
     const found = await context.facts.read(session, kind, settings, "verify");
-    const listing =
-      found.state === "present" && kind.delivery.listFiles?.(toReadRequest(kind, settings, found.facts));
+    if (found.state !== "present") return undefined;
+    const listing = kind.delivery.listFiles?.(toReadRequest(kind, settings, found.facts));
     if (!listing) return undefined;
     const { status, stdout } = await queryHost(
       session,

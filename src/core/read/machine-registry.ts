@@ -111,8 +111,10 @@ export function createMachineRegistry(): MachineRegistry {
   const addresses = new Map<string, string>();
   let hasAliases = false;
   const freezes = new Map<ReadOnlySession, Freeze>();
-  const setFreeze = (session: ReadOnlySession, freeze: Freeze | undefined) =>
-    freeze === undefined ? freezes.delete(session) : freezes.set(session, freeze);
+  const setFreeze = (session: ReadOnlySession, freeze: Freeze | undefined): void => {
+    if (freeze === undefined) freezes.delete(session);
+    else freezes.set(session, freeze);
+  };
   const getIdentity = (session: ReadOnlySession): Promise<MachineIdentity> => {
     const before = identities.get(session);
     if (before !== undefined) return before;
@@ -125,7 +127,8 @@ export function createMachineRegistry(): MachineRegistry {
         setFreeze(session, found.freeze);
         if (found.running === undefined) return;
         const address = getHostIdentity(session);
-        hasAliases ||= (addresses.get(found.running) ?? address) !== address;
+        const previous = addresses.get(found.running);
+        if (previous !== undefined && previous !== address) hasAliases = true;
         addresses.set(found.running, address);
       },
       // Do not cache a failure, so that the next call queries the host again.

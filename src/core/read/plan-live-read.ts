@@ -101,15 +101,19 @@ async function obtainResults(
   if (!isWhollyKnown(config)) return { diagnostics: [] };
   const { changes, isAssumed } = collectEarlierChanges(context, request);
   const read = toApply({ type: kind.type, decision, before: prior, after: planned });
-  const mayChange = (object: Value) =>
-    (
-      kind.liveRead.listWatchedPaths(plainObject(object))?.map((path) => pathKey(posix.resolve(path))) ?? [[]]
-    ).some((key) => changes.changesBefore(read, key) !== "no");
+  const mayChange = (object: Value): boolean => {
+    const paths = kind.liveRead.listWatchedPaths(plainObject(object));
+    // The empty key stands for the whole host.
+    const keys = paths === undefined ? [[]] : paths.map((path) => pathKey(posix.resolve(path)));
+    return keys.some((key) => changes.changesBefore(read, key) !== "no");
+  };
   const isCurrent = decision.action === "none" && isSettled;
   // OpenTofu and Terraform plan again during the apply, and would reject a result that has changed in between.
   const isDeferred = !isCurrent && context.engine !== "embedded";
-  if (!isPinned && (isDeferred || mayChange(withValues(planned, kind.liveRead.results, nullValue))))
-    return { diagnostics: [] };
+  if (!isPinned) {
+    if (isDeferred) return { diagnostics: [] };
+    if (mayChange(withValues(planned, kind.liveRead.results, nullValue))) return { diagnostics: [] };
+  }
   const found = isCurrent
     ? { object: planned, diagnostics: kind.liveRead.listWarnings(plainObject(planned)) }
     : await readHost(context, kind, planned, config);
@@ -125,13 +129,14 @@ async function obtainResults(
  * Checks whether an update only changes the way to reach the host. `host_id` must confirm that the machine is the same
  * (rule C3), and the effective user must stay, because another user can read another result.
  */
-const changesOnlyLogin = ({ prior, config }: PlanRequest, { action, reasons }: Decision): boolean =>
-  action === "update" &&
-  compareHostIds(getSshBlock(prior), getSshBlock(config)) === "same" &&
-  ["user", "become", "become_user"].every(
+function changesOnlyLogin({ prior, config }: PlanRequest, { action, reasons }: Decision): boolean {
+  if (action !== "update") return false;
+  if (compareHostIds(getSshBlock(prior), getSshBlock(config)) !== "same") return false;
+  const keepsUser = ["user", "become", "become_user"].every(
     (name) => getPath(prior, at("ssh", name))?.data === getPath(config, at("ssh", name))?.data,
-  ) &&
-  reasons.every(({ paths }) => paths?.every((path) => getRootName(path) === "ssh"));
+  );
+  return keepsUser && reasons.every(({ paths }) => paths?.every((path) => getRootName(path) === "ssh"));
+}
 
 /**
  * Returns the changes that precede a read. The handlers and commands that `-adopt` is expected to record are left out if
@@ -154,9 +159,9 @@ function collectEarlierChanges(context: ProviderContext, { config, removals = []
     (one) =>
       mayModifyHost(one) && toEarlierTransitions(one).some((transition) => mayChangeKey(transition, [])),
   );
-  const isAssumed =
-    modifying.length > 0 &&
-    modifying.every((one) => one.recordableAs === "handler" || (isConfigured && getRole(one) === "once"));
+  const isRecorded = (change: CompletedChange): boolean =>
+    change.recordableAs === "handler" || (isConfigured && getRole(change) === "once");
+  const isAssumed = modifying.length > 0 && modifying.every(isRecorded);
   return { changes: new HostChanges(isAssumed ? [] : modifying.flatMap(toEarlierTransitions)), isAssumed };
 }
 

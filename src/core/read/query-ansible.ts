@@ -33,10 +33,10 @@ export async function queryAnsible(
   { request, isPreview }: AnsibleProbe,
   stopping: AbortSignal | undefined,
 ): Promise<CommandResponse> {
-  const [checks, key] = [getRefreshedChecks(session), JSON.stringify(request)];
-  const rendezvous = request.isIndependent
-    ? undefined
-    : stopping && getRendezvous(stopping).get(request.playbook);
+  const checks = getRefreshedChecks(session);
+  const key = JSON.stringify(request);
+  const isShared = !request.isIndependent && stopping !== undefined;
+  const rendezvous = isShared ? getRendezvous(stopping).get(request.playbook) : undefined;
   const known = isPreview ? checks.get(key) : undefined;
   const result = known ?? (await runTogether({ session, request, stopping }, rendezvous));
   checks.set(key, result);

@@ -66,15 +66,18 @@ export async function readData(
     );
     const result = { ...settings, ...withoutUndefined(source.result({ ...request, responses })) };
     // The compiler adds its checks only to its own files, and another engine may use the result in a `.tf` file.
-    for (const [name, { incomplete }] of Object.entries(source.schema.attributes))
-      if (context.engine !== "embedded" && incomplete && RegExp(incomplete.pattern).test(`${result[name]}`)) {
-        const detail = `The "${name}" of this data source is masked. ${incomplete.advice}`;
-        throw new InstanceFailure(
-          errorDiagnostic("host-read-failed", "Failed to read from the host", detail),
-        );
-      }
+    if (context.engine !== "embedded") assertNotMasked(source, result);
     return { state: withPlain(source.schema, config, result), diagnostics: [] };
   } catch (error) {
     return { state: nullValue(config.type), diagnostics: [toDiagnostic(error)] };
+  }
+}
+
+/** @throws InstanceFailure if an attribute of the result is incomplete */
+function assertNotMasked({ schema }: DataSource, result: Readonly<Record<string, unknown>>): void {
+  for (const [name, { incomplete }] of Object.entries(schema.attributes)) {
+    if (!incomplete || !RegExp(incomplete.pattern).test(`${result[name]}`)) continue;
+    const detail = `The "${name}" of this data source is masked. ${incomplete.advice}`;
+    throw new InstanceFailure(errorDiagnostic("host-read-failed", "Failed to read from the host", detail));
   }
 }

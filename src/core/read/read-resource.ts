@@ -155,8 +155,10 @@ function startRead(context: ProviderContext, kind: StepKind, request: ReadReques
   // refresh.
   const applied = lastApplied(request.current, data);
   const session = getSession(context, request.login ?? getSshBlock(request.current));
-  if (why === "refresh") context.writes.startOver(getHostIdentity(session));
-  if (why === "refresh") getHostRecord({ context, session, kind }).wasRefreshed = true;
+  if (why === "refresh") {
+    context.writes.startOver(getHostIdentity(session));
+    getHostRecord({ context, session, kind }).wasRefreshed = true;
+  }
   const cached = findCachedRead(context.cache(kind).reads, kind, applied);
   const pending = Promise.all([
     readChecked(context, session, kind, cached.object, "refresh"),
@@ -198,13 +200,7 @@ function finishRead(
   const isRestored = findRestoredMarker({ context, session, kind }, request.current) !== undefined;
   const isUnsettled = hasUnsavedChange(context, session, request.current, data) || isRestored;
   const bytes = withInheritedKeys({ context, session, kind }, request.current, compared.private);
-  const response =
-    isNull(compared.state) || (bytes === compared.private && !isUnsettled)
-      ? compared
-      : {
-          ...compared,
-          private: isUnsettled ? updatePrivate(kind.schema, bytes, { unsettled: true }) : bytes,
-        };
+  const response = withPrivateData(kind, compared, bytes, isUnsettled);
   if (why === "refresh")
     recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
   if (isNull(response.state) && !response.rebuilt)
@@ -213,11 +209,25 @@ function finishRead(
   return withWarning(withWarning(marked, warning), invalidPrivateDataWarning(request));
 }
 
+/** Replaces the private data in the response for an existing object, and marks it if a change is unfinished. */
+function withPrivateData(
+  kind: StepKind,
+  response: ReadResponse,
+  bytes: Uint8Array,
+  isUnsettled: boolean,
+): ReadResponse {
+  if (isNull(response.state)) return response;
+  if (isUnsettled) return { ...response, private: updatePrivate(kind.schema, bytes, { unsettled: true }) };
+  return bytes === response.private ? response : { ...response, private: bytes };
+}
+
 /** Returns the address and port that the refresh connects to, if they differ from the values in the state. */
 function getReadEndpoint({ login, current }: ReadRequest): string | undefined {
   const stored = getSshBlock(current);
-  const endpoint = login === stored ? undefined : getEndpoint(login);
-  return endpoint === undefined || endpoint === getEndpoint(stored) ? undefined : endpoint;
+  if (login === stored) return undefined;
+  const endpoint = getEndpoint(login);
+  if (endpoint === undefined) return undefined;
+  return endpoint === getEndpoint(stored) ? undefined : endpoint;
 }
 
 /**
@@ -341,11 +351,11 @@ function isPartlyCreated(
   { creating }: PlannedPrivateData,
   found: ReadResult<unknown>,
 ): boolean {
-  if (found.state !== "present" || (creating === undefined && unsettled !== true)) return false;
+  const wasInterrupted = creating !== undefined || unsettled === true;
+  if (found.state !== "present" || !wasInterrupted) return false;
   const claims = listOwnerClaims(kind, applied, found);
-  return creating === undefined
-    ? selectParts(claims, selectUnclaimed(claims, created)).length > 0
-    : claims.some((claim) => claim.exists && includesKey(created, getConfiguredKey(claim)));
+  if (creating === undefined) return selectParts(claims, selectUnclaimed(claims, created)).length > 0;
+  return claims.some((claim) => claim.exists && includesKey(created, getConfiguredKey(claim)));
 }
 
 /**

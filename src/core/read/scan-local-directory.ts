@@ -39,7 +39,8 @@ export function readLocalTree(
   const [setting] = listFlaggedSettings(kind, "localDirectory");
   if (setting === undefined || isSkippedByCondition(getFields(config)!)) return undefined;
   const settings = withDefaults(kind, plainObject(config));
-  const [path, exclude] = [settings[setting], settings[kind.settings[setting]!.localDirectory!.exclude]];
+  const path = settings[setting];
+  const exclude = settings[kind.settings[setting]!.localDirectory!.exclude];
   // An imported object has an empty source.
   if (typeof path !== "string" || path === "" || hasUnknown(exclude)) return undefined;
   const request = { path, exclude: knownStrings(exclude) };

@@ -78,8 +78,11 @@ export function withholdContents<F, S extends Plain>(
  * Returns the lines of plan output that describe a change's side effects. With `-untrusted`, the contents of files on
  * the host are left out.
  */
-export const visibleSideEffects = (besides: SideEffects | undefined): readonly string[] =>
-  (isCheckoutUntrusted() ? besides?.textWithoutContents : undefined) ?? besides?.text ?? [];
+export function visibleSideEffects(besides: SideEffects | undefined): readonly string[] {
+  if (besides === undefined) return [];
+  if (isCheckoutUntrusted()) return besides.textWithoutContents ?? besides.text;
+  return besides.text;
+}
 
 const forbiddenRead: ReadResult<never> = {
   state: "unreadable",
