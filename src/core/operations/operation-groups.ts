@@ -21,23 +21,20 @@ export const isPipelined = (one: Operation) => fitsPipeline(one) && !isConcurren
 
 /** Splits operations into groups of adjacent operations that can be sent without waiting for responses. */
 export const concurrentGroups = (operations: readonly Operation[]) =>
-  adjacentGroups(operations, (group, next) =>
-    isConcurrent(next)
-      ? isConcurrent(group[0]) && group.length < maxConcurrentUploads
-      : isOrderedWait(next)
-        ? isOrderedWait(group[0])
-        : isPipelined(next) && isPipelined(group[0]) && group.length < maxPipelineLength,
-  );
+  adjacentGroups(operations, (group, next) => {
+    if (isConcurrent(next)) return isConcurrent(group[0]) && group.length < maxConcurrentUploads;
+    if (isOrderedWait(next)) return isOrderedWait(group[0]);
+    return isPipelined(next) && isPipelined(group[0]) && group.length < maxPipelineLength;
+  });
 
 /** Groups operations into requests. Each request holds either one operation or several small new files. */
 export function groupIntoRequests<T extends { readonly operation: Operation }>(
   all: readonly T[],
 ): readonly (T | { readonly files: readonly NewFileUploadRequest[] })[] {
   const sized = all.map((one) => {
-    const file =
-      isInlinePut(one.operation) && one.operation.isNew && one.operation.validate === undefined
-        ? one.operation
-        : undefined;
+    const { operation } = one;
+    const isSmallNewFile = isInlinePut(operation) && operation.isNew && operation.validate === undefined;
+    const file = isSmallNewFile ? operation : undefined;
     return { one, file, bytes: file?.content.length ?? Infinity };
   });
   return adjacentGroups(

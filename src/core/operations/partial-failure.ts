@@ -39,15 +39,16 @@ export const needsReadAfterFailure = ({ schema }: StepKind, progress: OperationP
  * Checks whether a failed step may have changed its host. This is assumed as soon as a compound script or a plug-in's
  * command has started, because it may have failed halfway through.
  */
-export const hasTouchedHost = (
+export function hasTouchedHost(
   { program }: StepKind,
   error: unknown,
   { done, beganCommand = false, beganCompoundScript = false }: OperationProgress,
-): boolean =>
-  done > 0 ||
-  (error instanceof HostError
-    ? error.started
-    : beganCompoundScript || (program !== undefined && beganCommand));
+): boolean {
+  if (done > 0) return true;
+  if (error instanceof HostError) return error.started;
+  const beganPluginCommand = program !== undefined && beganCommand;
+  return beganCompoundScript || beganPluginCommand;
+}
 
 /** Checks whether a remote command may still be running after an error, such as a timeout or a lost connection. */
 export const mayStillBeRunning = (error: unknown): boolean =>

@@ -71,11 +71,9 @@ function toFailure(
 ): InstanceFailure {
   const failure = result.failure!;
   const message = hidesOutput && failure.task ? hiddenMessage : failure.message;
-  const detail = [
-    sanitizeText(describeAnsibleFailure({ ...failure, message })),
-    ...(failure.task === "Gathering Facts" ? [pythonAdvice] : []),
-    ...(changed.length === 0 || forcesHandlers ? [] : [handlerAdvice]),
-  ];
+  const detail = [sanitizeText(describeAnsibleFailure({ ...failure, message }))];
+  if (failure.task === "Gathering Facts") detail.push(pythonAdvice);
+  if (changed.length > 0 && !forcesHandlers) detail.push(handlerAdvice);
   return new InstanceFailure(
     changed.length === 0
       ? errorDiagnostic("ansible-failed", "Ansible failed", detail.join("\n"))

@@ -100,7 +100,9 @@ async function performInGroups(
     const onGroupQueued = responses.length + group.length === operations.length ? onLastQueued : undefined;
     const pipeline = isPipelined(group[0]) ? await openPipeline(session, group) : undefined;
     const ready = isConcurrent(group[0]) ? await inlineSmallFiles(group) : group;
-    for (const part of pipeline || isConcurrent(group[0]) ? [ready] : group.map((one) => [one])) {
+    const isSentAtOnce = pipeline !== undefined || isConcurrent(group[0]);
+    const parts = isSentAtOnce ? [ready] : group.map((one) => [one]);
+    for (const part of parts) {
       const [sent] = queueOperations(session, [{ operations: part, progress }], pipeline?.next);
       if (pipeline) onGroupQueued?.(pipeline.reader);
       responses.push(...(await sent!));
@@ -274,10 +276,9 @@ async function runCommand(
     ...(onOutput && { onOutput }),
   });
   if (accept.includes(response.status)) return response;
-  const [stdout = "", stderr = ""] = [response.stdout, response.stderr].map((stream) =>
-    toShownOutput(hidesOutput, shown(stream.toString("utf8").trim(), response.truncated)),
-  );
-  const output = formatStreams(stdout, stderr);
+  const showStream = (stream: Buffer): string =>
+    toShownOutput(hidesOutput, shown(stream.toString("utf8").trim(), response.truncated));
+  const output = formatStreams(showStream(response.stdout), showStream(response.stderr));
   const hasStarted = response.cause !== "not-started";
   const advice = hasStarted && subject !== undefined ? shellStatusHints[response.status] : undefined;
   throw operationFailure(
@@ -314,9 +315,10 @@ export function toRunRequest(operation: Operation, instance?: string): RunComman
     const { script, stdin } = operation;
     const input = stdin === undefined ? {} : { stdin };
     const run = `${script}\0${stdin?.toString("latin1") ?? ""}`;
+    const own = work === undefined ? [run] : [];
     // Also track the command by instance name, so that a copy left running by an earlier run is detected even if the
     // script has been edited since.
-    const own = [...(work === undefined ? [run] : []), ...(instance ? [`instance ${instance}`] : [])];
+    if (instance) own.push(`instance ${instance}`);
     return { script, ...input, ...limit, work: own, ...sharedWorkOption(work) };
   }
   const script = operation.script.text;

@@ -26,8 +26,10 @@ export async function prepareForPipeline(
 }
 
 /** Checks whether an operation can run in the host's persistent shell. */
-export const fitsPipeline = (one: Operation): boolean =>
-  one.do === "script" ? !one.dedicatedChannel || one.isContained === true : isInlinePut(one);
+export function fitsPipeline(one: Operation): boolean {
+  if (one.do !== "script") return isInlinePut(one);
+  return !one.dedicatedChannel || one.isContained === true;
+}
 
 /** A pipeline that accepts operations. */
 export interface OpenPipeline {

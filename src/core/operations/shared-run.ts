@@ -50,7 +50,8 @@ export async function runTogether(
   member: RunMember,
   rendezvous: Rendezvous<RunMember> | undefined,
 ): Promise<MemberResult> {
-  return startRuns((await rendezvous?.arrive(member.request.host, member)) ?? [member]).get(member)!;
+  const members = await rendezvous?.arrive(member.request.host, member);
+  return startRuns(members ?? [member]).get(member)!;
 }
 
 /** Starts one run for each command line. Two steps may have the same one, so a host can also need a second run. */
@@ -75,7 +76,8 @@ async function run(members: readonly RunMember[]): Promise<readonly MemberResult
   const hidesOutput = members.some((member) => member.hidesOutput === true);
   const start = () => runAnsible(members, { stopping, onTask: hidesOutput ? undefined : onTask });
   const keys = members.map(({ session }) => `${getHostIdentity(session)} ansible`);
-  return (await (locks?.withLock(keys, start) ?? start())).map((result) => ({ ...result, hidesOutput }));
+  const results = await (locks === undefined ? start() : locks.withLock(keys, start));
+  return results.map((result) => ({ ...result, hidesOutput }));
 }
 
 export const toResponse = (result: object): CommandResponse => ({

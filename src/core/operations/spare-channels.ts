@@ -5,11 +5,14 @@ import type { HostWriter } from "./host-writer.ts";
 
 /** Opens the channel of the first operation, if it needs one. A later operation must see the effects of the first. */
 export function prepareChannel(writer: HostWriter, [first]: readonly Operation[]): SpareChannel | undefined {
-  const needsChannel =
-    first?.do === "put"
-      ? first.validate !== undefined && !first.isValidationBuiltIn
-      : first?.do === "command" || (first?.do === "script" && first.dedicatedChannel && !first.isContained);
-  return needsChannel ? writer.prepareChannel?.(first?.do !== "command") : undefined;
+  if (first === undefined || !needsOwnChannel(first)) return undefined;
+  return writer.prepareChannel?.(first.do !== "command");
+}
+
+function needsOwnChannel(operation: Operation): boolean {
+  if (operation.do === "put") return operation.validate !== undefined && !operation.isValidationBuiltIn;
+  if (operation.do === "script") return operation.dedicatedChannel && !operation.isContained;
+  return operation.do === "command";
 }
 
 /** Returns a writer whose first request on a separate channel uses `spare`. */

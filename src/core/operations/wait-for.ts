@@ -42,8 +42,11 @@ export async function waitFor(
   // Ignore interrupts during a reboot. If its completion were not recorded, the next run would reboot the host again.
   const stopping = operation.reconnect ? undefined : waiting.stopping;
   const deadline = performance.now() + operation.timeout * 1000;
-  for (let isLast = false, poll = firstPoll; ; poll = undefined) {
-    const response = await (poll ?? pollOnce(session, operation, deadline, hidesOutput, stopping));
+  let isLast = false;
+  let sentPoll = firstPoll;
+  while (true) {
+    const response = await (sentPoll ?? pollOnce(session, operation, deadline, hidesOutput, stopping));
+    sentPoll = undefined;
     if (!(response instanceof HostError)) {
       if (response.status === 0) return response;
       if (response.status === operation.fatalStatus)
@@ -103,8 +106,9 @@ async function pollOnce(
     const response = queryHost(session, withTimeout(probe, limit), { written, stopping });
     return await withinSeconds(limit, session, response, stopping);
   } catch (error) {
-    if (error instanceof HostError && (reconnect ? isTransient(error) : error.code === "timeout"))
-      return error;
+    if (!(error instanceof HostError)) throw error;
+    const mayPollAgain = reconnect ? isTransient(error) : error.code === "timeout";
+    if (mayPollAgain) return error;
     throw error;
   }
 }
@@ -190,13 +194,8 @@ function timeoutError(
   last: CommandResponse | HostError | undefined,
 ) {
   const reported = describeLastResult(last, probe.type === "command");
-  return errorDiagnostic(
-    "wait-timeout",
-    "Timed out waiting for a condition",
-    [
-      `${login.host}: timed out after ${timeout} s waiting for ${purpose}.`,
-      ...(reported === "" ? [] : [`Last result: ${reported}`]),
-      ...(advice === undefined ? [] : [advice]),
-    ].join("\n"),
-  );
+  const detail = [`${login.host}: timed out after ${timeout} s waiting for ${purpose}.`];
+  if (reported !== "") detail.push(`Last result: ${reported}`);
+  if (advice !== undefined) detail.push(advice);
+  return errorDiagnostic("wait-timeout", "Timed out waiting for a condition", detail.join("\n"));
 }
