@@ -63,7 +63,9 @@ function selectPackage(rows: readonly Row[], path: string): string | undefined {
   const generating = from("postrm").find(
     (row) => /^[^#]*\brm\s/.test(row.text) && mentions(row) && creating.some(({ name }) => name === row.name),
   );
-  return (shipping[0] ?? generating)?.name ?? from("registry").find(mentions)?.text.split(/\s/)[0];
+  const claimant = shipping[0] ?? generating;
+  if (claimant !== undefined) return claimant.name;
+  return from("registry").find(mentions)?.text.split(/\s/)[0];
 }
 
 const claimsReader = { type: "package claims", read: { query: claimsQuery } };
@@ -72,7 +74,8 @@ type Context = Pick<ProviderContext, "facts">;
 
 async function readClaim({ facts }: Context, session: ReadOnlySession, path: string) {
   const found = await facts.read(session, claimsReader, { path }, "plan_removal");
-  return (found.state === "present" && found.facts) || undefined;
+  if (found.state !== "present" || !found.facts) return undefined;
+  return found.facts;
 }
 
 /**

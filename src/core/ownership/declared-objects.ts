@@ -42,16 +42,16 @@ export function findReleasedObject(change: Change): ReleasedObject | undefined {
   if (kind?.role !== "step" || change.decision.action === "none") return undefined;
   const claims = listOwnerClaims(kind, change.before, { realNames: change.priorRealNames });
   const removes = removesObject(change);
-  if (claims.length === 0 || (removes === "no" && !changesId(change) && !claims.some(({ owns }) => owns)))
-    return undefined;
+  if (claims.length === 0) return undefined;
+  const keepsObject = removes === "no" && !changesId(change);
+  if (keepsObject && !claims.some(({ owns }) => owns)) return undefined;
   const next = removes === "no" ? listOwnerClaims(kind, change.after, { realNames: change.realNames }) : [];
   const nextKeys = next.map(({ key }) => key);
   const remaining = selectParts(next, next.filter(({ role }) => role === "sets").map(getConfiguredKey));
   const released = claims.filter((claim) => !includesKey(remaining, getConfiguredKey(claim)));
   // A list of packages that grows has another ID, but still names its previous objects.
-  const isWhole =
-    removes !== "no" ||
-    (changesId(change) && !claims.some((claim) => isIdClaim(claim) && includesKey(nextKeys, claim.key)));
+  const isStillNamed = (claim: Claim) => isIdClaim(claim) && includesKey(nextKeys, claim.key);
+  const isWhole = removes !== "no" || (changesId(change) && !claims.some(isStillNamed));
   return {
     change,
     claims: isWhole ? released : selectOwningClaims(released),
@@ -116,16 +116,21 @@ function isNamesake({ type, before }: Change, claims: readonly Claim[], other: D
   if (type !== other.change.type || changesId({ before, after })) return false;
   const { schema } = kinds.get(type)!;
   const differs = attributeEntries(schema).some(([name, attribute]) => {
-    if (!attribute.identity || (schema.attributes.id?.reveals?.includes(name) ?? true)) return false;
+    if (!attribute.identity) return false;
+    const isInId = schema.attributes.id?.reveals?.includes(name) ?? true;
+    if (isInId) return false;
     const values = [getFields(before)!.get(name)!, getFields(after)!.get(name)!] as const;
     const isSet = (value: Value) =>
       isWhollyKnown(value) && (!isNull(value) || attribute.default !== undefined);
     return values.every(isSet) && !isEquivalentOnHost(attribute, ...values, undefined);
   });
+  if (differs) return true;
   const listFiles = (all: readonly Claim[]) =>
     all.map(({ key }) => key).filter((key) => getProperty(key) === "content");
-  const [own, theirs] = [listFiles(claims), listFiles(other.claims)];
-  return differs || (own.length > 0 && theirs.length > 0 && !own.some((key) => includesKey(theirs, key)));
+  const own = listFiles(claims);
+  const theirs = listFiles(other.claims);
+  if (own.length === 0 || theirs.length === 0) return false;
+  return !own.some((key) => includesKey(theirs, key));
 }
 
 /**

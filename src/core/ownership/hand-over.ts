@@ -88,13 +88,13 @@ export function withInheritedKeys(scope: StepScope, stored: Value, bytes: Uint8A
   const names = records.get(getRecordKey(getOwnerRevision(stored))) ?? [];
   const origins = findRecordedOrigins(scope, () => listClaimsOnHost(scope, stored));
   const { created, changeRecords: known } = decodePrivate(kind.schema, bytes);
-  if (names.length + origins.ids.length === 0 || known === undefined) return bytes;
+  const hasRecords = names.length > 0 || origins.ids.length > 0;
+  if (!hasRecords || known === undefined) return bytes;
   const directories = listDirectories(created).map(inheritedDirectoryKey);
-  const inherited = [
-    ownObject,
-    ...directories,
-    ...listClaimsOnHost(scope, stored).map(getConfiguredKey),
-  ].filter((key) => names.some((name) => name.split(".")[1] === computeShortHash(serializeKey(key))));
+  const candidates = [ownObject, ...directories, ...listClaimsOnHost(scope, stored).map(getConfiguredKey)];
+  const isRecorded = (key: Key) =>
+    names.some((name) => name.split(".")[1] === computeShortHash(serializeKey(key)));
+  const inherited = candidates.filter(isRecorded);
   const taken = listDirectories(inherited.filter((key) => directories.includes(key))).map(directoryKey);
   return updatePrivate(kind.schema, bytes, {
     created: uniqueKeys([...subtractKeys(created, taken), ...inherited, ...origins.keys]),

@@ -59,7 +59,11 @@ export class HostOwners {
 
   /** Takes in the instances that have been recorded since the last call. */
   update(instances: readonly RecordedInstance[], realNames: RealNames): this {
-    while (this.#count < instances.length) this.#add(instances[this.#count++]!, realNames);
+    while (this.#count < instances.length) {
+      const instance = instances[this.#count]!;
+      this.#count++;
+      this.#add(instance, realNames);
+    }
     return this;
   }
 

@@ -41,19 +41,19 @@ import { getHostRecord, getOwners, listClaimsOnHost } from "./step-scope.ts";
 export function listCreatedKeys(work: StartedStep): readonly Key[] {
   const { kind, request, desired, data } = work;
   const found = getHostRecord(work).deliveries?.original.get(getEditKey(kind, desired)) ?? work.found;
-  const [facts, exists] = [getFacts(found), countsAsExisting(kind, found, desired)];
-  if (work.recreate)
-    return [...(exists ? [] : [ownObject]), ...uniqueKeys(listMissingKeys(work.listClaims(facts, !exists)))];
+  const facts = getFacts(found);
+  const exists = countsAsExisting(kind, found, desired);
+  if (work.recreate) {
+    const missing = uniqueKeys(listMissingKeys(work.listClaims(facts, !exists)));
+    return exists ? missing : [ownObject, ...missing];
+  }
 
   const recorded = findRecordedOrigins(work, () => work.listClaims(facts, true)).keys;
   const isNew = work.isCreate || startsNewObject(work, found);
   // A kind may adopt something that it would not have created, such as a link that has replaced its directory.
+  const mayInherit = isNew && exists && facts !== undefined && countsAsExisting(kind, found, desired, true);
   const inherits =
-    isNew &&
-    exists &&
-    facts !== undefined &&
-    countsAsExisting(kind, found, desired, true) &&
-    (includesKey(recorded, ownObject) || inheritsObject(work, work.listClaims(facts, true)));
+    mayInherit && (includesKey(recorded, ownObject) || inheritsObject(work, work.listClaims(facts, true)));
   const isOwn = isNew ? !exists || inherits || continuesOwnObject(work) : createdObject(data);
   const claims = work.listClaims(facts, isOwn);
   const directories = data.created.filter(isDirectoryKey);
@@ -113,10 +113,8 @@ function inheritKeys(work: DecodedStep, claims: readonly Claim[], isOwn: boolean
   }
   // A process that only applies a plan may not have seen the step that a part comes from. An SSH key must stay revocable.
   const hasUnknownOrigins = isOwn && !getHostRecord(work).wasRefreshed;
-  return [
-    ...inherited,
-    ...(hasUnknownOrigins ? selectUnclaimed(listClaimsOnHost(work, request.prior), parts) : []),
-  ];
+  if (!hasUnknownOrigins) return inherited;
+  return [...inherited, ...selectUnclaimed(listClaimsOnHost(work, request.prior), parts)];
 }
 
 /**

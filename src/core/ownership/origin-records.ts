@@ -58,8 +58,8 @@ export async function handOverKeptKeys(
   { prior, login }: ApplyRequest,
   { created, kept = [], unread, abandoned }: PrivateData,
 ): Promise<void> {
-  const session =
-    kept.length === 0 || unread || abandoned ? undefined : findSession(context, login ?? getSshBlock(prior));
+  if (kept.length === 0 || unread || abandoned) return;
+  const session = findSession(context, login ?? getSshBlock(prior));
   if (session === undefined) return;
   const scope = { context, session, kind };
   const claims = listClaimsOnHost(scope, prior);
@@ -87,16 +87,18 @@ export function findRecordedOrigins(
   const ids = new Set<string>();
   const findIds = (name: string) =>
     (records.get(computeShortHash(name)) ?? []).map((one) => one.split(".")[1]!);
-  const recorded = new CreatedKeys((name) => findIds(name).map((id) => ids.add(id)).length > 0);
+  const recorded = new CreatedKeys((name) => {
+    const found = findIds(name);
+    for (const id of found) ids.add(id);
+    return found.length > 0;
+  });
   const claims = getClaims();
   const isOwn = recorded.hasObject(claims);
-  const parts = claims.filter(
-    (claim) =>
-      !claim.identifies &&
-      claim.role !== "forbids" &&
-      (claim.role !== "needs" || (isOwn && isPathKey(claim.key))) &&
-      recorded.has(claim),
-  );
+  const parts = claims.filter((claim) => {
+    if (claim.identifies || claim.role === "forbids") return false;
+    const mayHaveCreated = claim.role !== "needs" || (isOwn && isPathKey(claim.key));
+    return mayHaveCreated && recorded.has(claim);
+  });
   const directories = listPathsAndParents(claims)
     .map(directoryKey)
     .filter((key) => listCreatedNames([], [key]).some((name) => findIds(name).some((id) => ids.has(id))));

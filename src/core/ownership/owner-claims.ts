@@ -26,9 +26,8 @@ export function listOwnerClaims(
   const { realNames } = options;
   const id = String(getFields(object)!.get("id")?.data);
   const alias = realNames?.[aliasKey(id)];
-  const ids = [undefined, realNames, alias === undefined ? undefined : { [id]: alias }].flatMap((names) =>
-    listObjectIds(kind.schema, object, names),
-  );
+  const aliases = alias === undefined ? undefined : { [id]: alias };
+  const ids = [undefined, realNames, aliases].flatMap((names) => listObjectIds(kind.schema, object, names));
   const declared = listDeclaredClaims(kind, object, options);
   const claims = [
     // The entries of a directory keep nothing, because the step that delivers them restores them.

@@ -56,8 +56,10 @@ function listInheritableDirectories({
   data,
   stage,
 }: Omit<RecordedInstance, "kind">): readonly string[] {
-  const isKept = getFields(stage === "planned" ? prior : planned)?.get("on_remove")?.data === "keep";
-  return isKept || stage === "forgotten" || stage === "deleted" ? [] : listDirectories(data.created);
+  if (stage === "forgotten" || stage === "deleted") return [];
+  const object = stage === "planned" ? prior : planned;
+  const isKept = getFields(object)?.get("on_remove")?.data === "keep";
+  return isKept ? [] : listDirectories(data.created);
 }
 
 /** Records that a stored object is no longer on its host. */
@@ -79,24 +81,24 @@ export function recordPlannedInstance(
   if (kind.role === "action") return;
   const from = isNull(prior) ? undefined : findSession(context, login ?? getSshBlock(prior));
   const to = isNull(planned) ? undefined : findSession(context, getSshBlock(planned));
-  if (to && data.isMissing && !isNull(prior) && !wasSkipped(getFields(planned))) {
-    const held = { kind, object: planned };
-    getHostRecord({ context, session: to, kind }).heldMissing.push({ ...held, held });
-  } else if (to && getDriftMode(planned) === "warn" && !wasSkipped(getFields(planned)))
-    getHostRecord({ context, session: to, kind }).held.push({ kind, object: planned, config });
-  const record = (
-    session: ReadOnlySession | undefined,
-    objects: Pick<RecordedInstance, "prior" | "planned">,
-  ) =>
-    session &&
-    recordInstance(
-      { context, session, kind },
-      { ...objects, data, stage: forgets ? "forgotten" : "planned" },
-    );
-  if (!from || !to || getHostIdentity(from) === getHostIdentity(to)) record(from ?? to, { prior, planned });
-  else {
-    record(from, { prior, planned: nullValue(prior.type) });
-    // The stored origin does not describe the object at another address.
-    recordInstance({ context, session: to, kind }, { prior, planned, data: noPrivateData, stage: "planned" });
+  if (to !== undefined && !wasSkipped(getFields(planned))) {
+    if (data.isMissing && !isNull(prior)) {
+      const held = { kind, object: planned };
+      getHostRecord({ context, session: to, kind }).heldMissing.push({ ...held, held });
+    } else if (getDriftMode(planned) === "warn") {
+      getHostRecord({ context, session: to, kind }).held.push({ kind, object: planned, config });
+    }
   }
+  const session = from ?? to;
+  if (session === undefined) return;
+  const scope = { context, session, kind };
+  const stage = forgets ? "forgotten" : "planned";
+  const hasMoved = from !== undefined && to !== undefined && getHostIdentity(from) !== getHostIdentity(to);
+  if (!hasMoved) {
+    recordInstance(scope, { prior, planned, data, stage });
+    return;
+  }
+  recordInstance(scope, { prior, planned: nullValue(prior.type), data, stage });
+  // The stored origin does not describe the object at another address.
+  recordInstance({ context, session: to, kind }, { prior, planned, data: noPrivateData, stage: "planned" });
 }
