@@ -21,17 +21,23 @@ export function describeForHistory(change: {
 }): { readonly paths: readonly string[]; readonly details?: readonly string[] } {
   const kind = kinds.get(change.type);
   if (kind?.role !== "step") return { paths: [] };
-  const [before, after] = [change.before, change.after].map(withoutSecrets);
+  const before = withoutSecrets(change.before);
+  const after = withoutSecrets(change.after);
   const paths = [before, after]
     .flatMap((object) => (object === undefined ? [] : listDeclaredClaims(kind, object, {})))
     .filter(({ role }) => role !== "needs" && role !== "creates-if-missing")
-    .flatMap(({ key, entries, scope }) => getKeyPath(key)?.concat(entries || scope ? "/" : "") ?? []);
+    .flatMap(({ key, entries, scope }) => {
+      const path = getKeyPath(key);
+      if (path === undefined) return [];
+      return entries || scope ? `${path}/` : path;
+    });
   const distinct = new Set(paths);
   const toSettings = (object?: Value) => toDisplayed(kind, object ? plainObject(object) : {});
   // The details name the object, which is sensitive if its ID is.
   const isNamed = after !== undefined && !containsAnyMark(getFields(change.after)!.get("id")!);
-  const details =
-    isNamed && kind.display?.history?.({ before: toSettings(before), after: toSettings(after) });
+  const details = isNamed
+    ? kind.display?.history?.({ before: toSettings(before), after: toSettings(after) })
+    : undefined;
   return {
     paths: [...distinct].filter((path) => !distinct.has(`${path}/`) && isPublic(path)),
     ...(details && details.length > 0 && { details: details.filter(isPublic) }),

@@ -12,9 +12,11 @@ export function findDisabledInspection(change: {
   readonly before: Value;
 }): string | undefined {
   const kind = kinds.get(change.type);
-  const [name] = kind ? listFlaggedSettings(kind, "enablesInspection") : [];
-  const fields = name === undefined ? undefined : getFields(change.before);
-  return fields === undefined || isSkippedByCondition(fields) || fields.get(name!)?.data === true
-    ? undefined
-    : name;
+  if (kind === undefined) return undefined;
+  const [name] = listFlaggedSettings(kind, "enablesInspection");
+  if (name === undefined) return undefined;
+  const fields = getFields(change.before);
+  if (fields === undefined || isSkippedByCondition(fields)) return undefined;
+  const isEnabled = fields.get(name)?.data === true;
+  return isEnabled ? undefined : name;
 }

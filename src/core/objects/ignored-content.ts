@@ -20,7 +20,8 @@ export async function keepsModifiedContent(
   data: PrivateData,
   purpose: "plan_removal" | "remove",
 ): Promise<boolean> {
-  const [name, applied] = [findIgnoredContent(prior), plainObject(lastApplied(prior, data))];
+  const name = findIgnoredContent(prior);
+  const applied = plainObject(lastApplied(prior, data));
   if (name === undefined || isRecreated || applied.on_remove === "delete" || kind.removal?.revokes)
     return false;
   // Only the refresh has compared the host's content with the hash of a secret.

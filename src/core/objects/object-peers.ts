@@ -41,7 +41,8 @@ function getPeerKey(context: ProviderContext, { type }: Kind, object: Value): st
 /** Records a refreshed, stored or applied instance. */
 export function recordPeer(context: ProviderContext, kind: Kind, peer: ObjectPeer): void {
   const isNeeded = hasRecords(kind, peer.state) || (context.engine !== "embedded" && hasFailed(kind, peer));
-  const key = isNeeded ? getPeerKey(context, kind, peer.state) : undefined;
+  if (!isNeeded) return;
+  const key = getPeerKey(context, kind, peer.state);
   if (key !== undefined) context.peers.set(key, peer);
 }
 
@@ -75,7 +76,8 @@ export const lacksInheritedValue = (schema: ResourceSchema, planned: Value): boo
 export function inheritComputedValues(context: ProviderContext, kind: Kind, planned: Value): Value {
   const peer = findPeer(context, kind, planned);
   if (peer === undefined || decodePrivate(kind.schema, peer.private).applied.size > 0) return planned;
-  const [own, other] = [getFields(planned)!, getFields(peer.state)!];
+  const own = getFields(planned)!;
+  const other = getFields(peer.state)!;
   return listInheritable(kind.schema)
     .filter(({ name }) => isUnknown(own.get(name)!) && !isNull(other.get(name)!))
     .filter(({ settings }) => settings.every((one) => valuesEqual(own.get(one)!, other.get(one)!)))

@@ -36,7 +36,8 @@ export function removesObject(change: PlannedObjectChange): "yes" | "possibly" |
   const planned = getFields(after);
   if (planned?.has("skipped") !== true) return "no";
   const skipped = isSkippedByCondition(planned);
-  return skipped === undefined ? "possibly" : skipped ? "yes" : "no";
+  if (skipped === undefined) return "possibly";
+  return skipped ? "yes" : "no";
 }
 
 /**
@@ -104,11 +105,9 @@ export function classifyRevocation(
   data: PrivateData,
 ): Decision["revokes"] {
   if (!revokesAccess(kind, prior, data)) return undefined;
-  return isKeptByDefault(kind, prior)
-    ? "account"
-    : createdObject(data) || prior.on_remove === "delete"
-      ? "created"
-      : "adopted";
+  if (isKeptByDefault(kind, prior)) return "account";
+  if (createdObject(data) || prior.on_remove === "delete") return "created";
+  return "adopted";
 }
 
 /** Checks whether removing a stored step leaves its object on the host. See {@link getKeepReason}. */

@@ -33,6 +33,7 @@ export class RemovalScopes {
 const getStepName = ({ data }: Value): string | undefined => String(data).split("/").at(-2);
 
 function listScopes(object: Value | undefined): readonly Value[] {
-  const scopes = (object && getFields(object)?.get("removal_scopes")?.data) ?? null;
+  if (object === undefined) return [];
+  const scopes = getFields(object)?.get("removal_scopes")?.data ?? null;
   return isElements(scopes) ? scopes : [];
 }

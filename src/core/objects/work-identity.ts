@@ -81,8 +81,10 @@ export function identifyMachine(object: Value | undefined): string | undefined {
 
 /** Splits the `step_address` of an object into its names and its `for_each` keys. Both are undefined if it has none. */
 export function parseStepAddress(object: Value): { readonly step?: string; readonly keys?: string } {
-  const [path, keys] = [getStringAt(object, at("step_address")), /\[.*?\](?=\/|$)/gs];
-  return path === undefined ? {} : { step: path.replace(keys, ""), keys: path.match(keys)?.join("") ?? "" };
+  const path = getStringAt(object, at("step_address"));
+  if (path === undefined) return {};
+  const keyPattern = /\[.*?\](?=\/|$)/gs;
+  return { step: path.replace(keyPattern, ""), keys: path.match(keyPattern)?.join("") ?? "" };
 }
 
 const listActionSettings = (schema: ResourceSchema): ReturnType<typeof attributeEntries> =>
