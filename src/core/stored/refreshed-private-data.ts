@@ -44,15 +44,14 @@ export function encodeRefreshed(
 ): Uint8Array {
   const data = decodePrivate(schema, before);
   const known = exact.size === 0 ? encodings.get(data) : undefined;
-  if (
-    known !== undefined &&
-    known.machine?.id === host.machine?.id &&
-    known.machine?.hostKey === host.machine?.hostKey &&
-    known.loginFiles === host.loginFiles &&
-    known.readAt === host.readAt
-  )
-    return known.bytes;
+  if (known !== undefined && haveSameFields(known, host)) return known.bytes;
   const bytes = encodePlanned(schema, { ...withRefreshedFields(data, host), exact }, decodePlanned(before));
   if (exact.size === 0) encodings.set(data, { ...host, bytes });
   return bytes;
 }
+
+const haveSameFields = (a: RefreshedFields, b: RefreshedFields): boolean =>
+  a.machine?.id === b.machine?.id &&
+  a.machine?.hostKey === b.machine?.hostKey &&
+  a.loginFiles === b.loginFiles &&
+  a.readAt === b.readAt;

@@ -35,10 +35,13 @@ export function createStateUpgrader(): typeof upgradeState {
     if (ssh === undefined || version !== schema.version || !isCachingEnabled())
       return upgradeState(type, schema, version, text);
     try {
-      const [previous, logins, members] = [latest.get(schema), getLogins(ssh), splitMembers(text)];
+      const previous = latest.get(schema);
+      const logins = getLogins(ssh);
+      const members = splitMembers(text);
       const loginSource = members.findLast(({ name }) => name === "ssh")?.source;
       const login = logins.get(loginSource) ?? decodeLogin(schema, members);
-      let value = previous && login && decodeDifferences(schema, previous, members, login);
+      const mayShareValues = previous !== undefined && login !== undefined;
+      let value = mayShareValues ? decodeDifferences(schema, previous, members, login) : undefined;
       if (value === undefined) {
         const upgraded = upgradeState(type, schema, version, text);
         const isRegular = new Set(members.map(({ name }) => name)).size === members.length;
@@ -87,7 +90,7 @@ function decodeDifferences(
     const read = fromJson(parseJson(source), attribute.type);
     if (!("value" in read) || findValueError(attribute, read.value, []) !== undefined) return undefined;
     const slot = layout.positions.get(name)!;
-    hasSameType &&= read.value.type === values[slot]!.type;
+    if (read.value.type !== values[slot]!.type) hasSameType = false;
     values[slot] = read.value;
   }
   const fields = new CompactEntries(layout, values);

@@ -78,7 +78,8 @@ function decodeStoredObject(type: string, schema: ResourceSchema, current: Json)
 function validateStoredObject(type: string, schema: ResourceSchema, value: Value): StoredObjectUpgradeResult {
   // The settings of a skipped step never reach a host, and need not be valid (rule L4).
   if (wasSkipped(getFields(value))) return { value, diagnostics: [] };
-  const problem = findBlockError(schema, value) && findBlockError(relaxForImport(schema), value);
+  if (findBlockError(schema, value) === undefined) return { value, diagnostics: [] };
+  const problem = findBlockError(relaxForImport(schema), value);
   if (problem === undefined) return { value, diagnostics: [] };
   return invalidObjectResult(type, `${problem.detail} Restore the state from a backup.`);
 }

@@ -95,13 +95,14 @@ export async function writeOnlyEdits(
     // handlers.
     const isRotated = wasSet && !isNull(value) && isWhollyKnown(value);
     if (isRotated && (hostEffect === false || stored === undefined)) continue;
-    if (!isWhollyKnown(value)) edits.push({ path: at(name), before, after: unknownValue(value.type) });
-    else if (
-      stored === undefined ||
-      !(await hashes.matches(stored, computeFingerprint(schema.attributes[name]!, toPlain(value))))
-    ) {
-      edits.push({ path: at(name), before, after: before });
+    if (!isWhollyKnown(value)) {
+      edits.push({ path: at(name), before, after: unknownValue(value.type) });
+      continue;
     }
+    const isUnchanged =
+      stored !== undefined &&
+      (await hashes.matches(stored, computeFingerprint(schema.attributes[name]!, toPlain(value))));
+    if (!isUnchanged) edits.push({ path: at(name), before, after: before });
   }
   return edits;
 }
@@ -136,10 +137,11 @@ export async function findUnchangedSecrets(
       if (hash === hashIn(applied) && hash === hashIn(prior)) same.add(name);
     } else if (stored !== undefined && isNull(value) && getFields(prior)?.get(intact)?.data === true) {
       const hash = hashIn(planned);
+      if (typeof hash !== "string") continue;
       // A twin hashes the bytes on the host, which differ from the configured value for a secret in base64.
       const onHost = secrets.get(hostHashKey(name)) ?? stored;
-      for (const known of new Set(attribute.twin === undefined ? [stored, onHost] : [onHost]))
-        if (typeof hash === "string" && (await hashes.matches(known, hash))) same.add(name);
+      const candidates = attribute.twin === undefined ? [stored, onHost] : [onHost];
+      for (const known of new Set(candidates)) if (await hashes.matches(known, hash)) same.add(name);
     }
   }
   return same;
@@ -256,7 +258,8 @@ export async function withRecoveredSecrets(
     const stored = data.secrets.get(name);
     if (stored === undefined || checked[intact] !== false) continue;
     const secret = kind.read.secret!({ settings: withDefaults(kind, object), facts, setting: name });
-    for (const value of "candidates" in secret ? secret.candidates.slice(1, maxCandidates) : [])
+    if (!("candidates" in secret)) continue;
+    for (const value of secret.candidates.slice(1, maxCandidates))
       if (await hashes.matches(stored, computeFingerprint(kind.schema.attributes[name]!, value)))
         return { ...checked, [name]: value, [intact]: true };
   }
