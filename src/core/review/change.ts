@@ -66,8 +66,11 @@ export const isCompared = ({ type, decision, after, outside, mayContradict }: Ch
   !decision.isSuspended && !mayContradict && outside !== "unselected" && !isNull(after) && kinds.has(type);
 
 /** Combines the names from the refresh and from the plan of an instance, for `Change.realNames`. */
-export const mergeRealNames = (
+export function mergeRealNames(
   prior: RealNames | undefined,
   planned: RealNames | undefined,
-): RealNames | undefined =>
-  prior && planned && prior !== planned ? { ...prior, ...planned } : (planned ?? prior);
+): RealNames | undefined {
+  if (planned === undefined) return prior;
+  if (prior === undefined || prior === planned) return planned;
+  return { ...prior, ...planned };
+}

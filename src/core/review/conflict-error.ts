@@ -19,11 +19,13 @@ export function conflictError(conflict: Conflict<ModelStep>): Diagnostic {
   const { type, after, subject, range } = step.instance;
   const [problem, generalRemedy] = describeConflict(conflict);
   const remedies = new Set([first, second].flatMap((one) => one.claim.remedy ?? []));
-  const [name, attribute] = [stepName(subject), kinds.get(type)!.schema.attributes[claim.setting]];
+  const remedy = [...remedies].join(" ") || generalRemedy;
+  const name = stepName(subject);
+  const attribute = kinds.get(type)!.schema.attributes[claim.setting];
   return errorDiagnostic(
     "conflicting-claims",
     "Steps contradict each other",
-    `On ${formatEndpoint(getEndpoint(getSshBlock(after))!)}, ${problem}. The host cannot satisfy both steps. ${[...remedies].join(" ") || generalRemedy}${adviseOnLaterEdit(conflict)}`,
+    `On ${formatEndpoint(getEndpoint(getSshBlock(after))!)}, ${problem}. The host cannot satisfy both steps. ${remedy}${adviseOnLaterEdit(conflict)}`,
     {
       ...(range && { address: subject.address, range, ...(name !== undefined && { stepName: name }) }),
       ...(attribute && isConfigurable(attribute) && { attribute: at(claim.setting) }),
@@ -33,9 +35,10 @@ export function conflictError(conflict: Conflict<ModelStep>): Diagnostic {
 
 function describeConflict(conflict: Conflict<ModelStep>): readonly [problem: string, remedy: string] {
   const { reason, first, second } = conflict;
-  const [one, other, object] = [describeStep(first), describeStep(second), describeObject(conflict)];
+  const one = describeStep(first);
+  const other = describeStep(second);
+  const object = describeObject(conflict);
   const property = getProperty(second.claim.key);
-  const agree = "Make their settings agree, or manage the object in only one step.";
   if (reason === "forbidden")
     return [
       `${other} requires ${object}, but ${one} removes it`,
@@ -61,9 +64,10 @@ function describeConflict(conflict: Conflict<ModelStep>): readonly [problem: str
       `${one} requires ${object} to be a ${first.claim.value}, but ${other} requires it to be a ${second.claim.value}`,
       "Change the path of one of them, or remove one of them.",
     ];
+  const subject = property === undefined ? object : `"${property}" of ${object}`;
   return [
-    `${one} and ${other} require different values for ${property === undefined ? "" : `"${property}" of `}${object}`,
-    agree,
+    `${one} and ${other} require different values for ${subject}`,
+    "Make their settings agree, or manage the object in only one step.",
   ];
 }
 
@@ -100,13 +104,9 @@ function hasSensitiveKey({ step: { instance, claims } }: StepClaim<ModelStep>): 
   const { attributes } = kinds.get(instance.type)!.schema;
   const isOnlyValue = (name: string) => {
     const { sensitive, follows } = attributes[name] ?? {};
+    if (name === "ssh" || sensitive || follows) return true;
     const own = claims.filter(({ setting }) => setting === name);
-    return (
-      name === "ssh" ||
-      sensitive ||
-      follows ||
-      (own.length > 0 && own.every(({ key }) => getProperty(key) === "content"))
-    );
+    return own.length > 0 && own.every(({ key }) => getProperty(key) === "content");
   };
   return instance.marks.some(
     ({ path: [step] }) => step === undefined || !("attribute" in step && isOnlyValue(step.attribute)),

@@ -66,9 +66,10 @@ function listContested(changes: readonly Change[]): readonly Change[] {
   if (!changes.some(canListFiles) || !changes.some(mayChangeHost)) return [];
   const steps = new PlannedLinks().resolve(changes);
   const model = new HostModel(steps);
-  const deliverers = steps.flatMap((step) =>
-    [findUnlistedFiles(step) ?? []].flat().map((claim) => ({ step, claim })),
-  );
+  const deliverers = steps.flatMap((step) => {
+    const claim = findUnlistedFiles(step);
+    return claim === undefined ? [] : [{ step, claim }];
+  });
   const contested = deliverers.flatMap((files) => {
     const root = getFileKey(files.claim.key);
     return [
@@ -81,17 +82,14 @@ function listContested(changes: readonly Change[]): readonly Change[] {
 
 function mayReplace(files: StepClaim<ModelStep>, other: StepClaim<ModelStep>): boolean {
   const { key, role, edit, scope, value, isInitialOnly } = other.claim;
-  if (isInitialOnly || containsKey(files.claim.key, key) || !(files.step.isChanging || other.step.isChanging))
-    return false;
+  if (isInitialOnly || containsKey(files.claim.key, key)) return false;
+  if (!files.step.isChanging && !other.step.isChanging) return false;
   const isRival = (own: Claim) => getProperty(own.key) === getProperty(key) && own.value !== value;
-  return (
-    ((scope === "recursive" && listProperties(files).some(isRival)) ||
-      role === "forbids" ||
-      role === "delivers" ||
-      edit !== undefined ||
-      getProperty(key) === "target") &&
-    !isKeptEdit(files, other)
-  );
+  const changesProperties = scope === "recursive" && listProperties(files).some(isRival);
+  const changesContent =
+    role === "forbids" || role === "delivers" || edit !== undefined || getProperty(key) === "target";
+  if (!changesProperties && !changesContent) return false;
+  return !isKeptEdit(files, other);
 }
 
 /** Adds a claim on each file that a step is known to deliver. */

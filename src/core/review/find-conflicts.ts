@@ -94,7 +94,7 @@ function createObjectCompactor(): (object: Value) => Value {
       return [name, isLong ? unknownValue(value.type) : value];
     });
     const ssh = getPath(object, at("ssh"));
-    const login = ssh === undefined ? undefined : logins.getOrInsert(valueKey(ssh), ssh);
-    return { type: object.type, data: new Map([...kept, ...(login ? [["ssh", login] as const] : [])]) };
+    if (ssh !== undefined) kept.push(["ssh", logins.getOrInsert(valueKey(ssh), ssh)]);
+    return { type: object.type, data: new Map(kept) };
   };
 }

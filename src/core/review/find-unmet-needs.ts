@@ -94,10 +94,9 @@ function findDeletion(
     one.isCertain &&
     one.stored.some(({ key, role }) => role === "delivers" && containsKey(getFileKey(key), need.key)) &&
     !mayRecreate(transitions, one, step, need);
-  return (
-    findBreakingTransition(transitions, step, need) ??
-    (isOrphanedEdit(step.change.decision) ? transitions.find(hasDelivered) : undefined)
-  );
+  const breaking = findBreakingTransition(transitions, step, need);
+  if (breaking !== undefined) return breaking;
+  return isOrphanedEdit(step.change.decision) ? transitions.find(hasDelivered) : undefined;
 }
 
 function missingFileError(

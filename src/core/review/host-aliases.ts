@@ -28,9 +28,10 @@ export function createAliasSearch<T extends MachineChange>(): (
     const object = unmarkDeep(isRemoved ? change.before : change.after).value;
     const endpoint = getEndpoint(getSshBlock(object));
     for (const name of listComparedNames(change, object)) {
-      const [own, opposite] = [isRemoved, !isRemoved].map((side) => `${side} ${machine} ${name}`);
-      seen.getOrInsertComputed(own!, () => new Map()).set(endpoint, change);
-      for (const [address, other] of seen.get(opposite!) ?? [])
+      const own = `${isRemoved} ${machine} ${name}`;
+      const opposite = `${!isRemoved} ${machine} ${name}`;
+      seen.getOrInsertComputed(own, () => new Map()).set(endpoint, change);
+      for (const [address, other] of seen.get(opposite) ?? [])
         if (address !== endpoint)
           return isRemoved ? { removed: change, declared: other } : { removed: other, declared: change };
     }
@@ -45,8 +46,11 @@ function listComparedNames({ type, decision, circuit }: MachineChange, object: C
   if (kind?.role !== "step" || isSkipped(object) || reasons[0]?.kind === "deposed") return [];
   // With `run_on`, unrelated hosts act on one machine.
   const isOwn = !isDelegated(object);
-  const run = isOwn && (action === "create" || action === "delete") ? identifyRun(type, object) : undefined;
-  if (action === "delete" && keeps !== undefined && !(keeps === "no_object" && run)) return [];
+  const isCreateOrDelete = action === "create" || action === "delete";
+  const run = isOwn && isCreateOrDelete ? identifyRun(type, object) : undefined;
+  const isKept = action === "delete" && keeps !== undefined;
+  const isRunWithoutObject = keeps === "no_object" && run !== undefined;
+  if (isKept && !isRunWithoutObject) return [];
   const isMembership = isOwn && (action === "create" || reasons[0]?.kind === "host_removed");
   return [
     run ?? identifyObject({ name: type, schema: kind.schema }, object, ""),

@@ -30,7 +30,7 @@ export function createHostChangeCheck(config: Value): (change: Change) => readon
     getStringAt(config, at("circuit_hosts", ...name.split("/"))),
   );
   const planned = new Map<string, Value[]>();
-  let isDone = runOnce.length + renamed.length === 0;
+  let isDone = runOnce.length === 0 && renamed.length === 0;
   const runsOnce = (added: Value): boolean =>
     runOnce.some((path) => `${parseStepAddress(added).step}/`.startsWith(`${path}/`));
   const isRenamed = (added: Value): boolean =>
@@ -40,10 +40,8 @@ export function createHostChangeCheck(config: Value): (change: Change) => readon
   const check = (old: Value, added: Value, isRun: boolean): Diagnostic | undefined => {
     const { step } = parseStepAddress(added);
     const stored = parseStepAddress(old).step ?? step;
-    const [isSameMachine, listed] = [
-      identifyMachine(old) === identifyMachine(added),
-      isListed(getSshBlock(old)),
-    ];
+    const isSameMachine = identifyMachine(old) === identifyMachine(added);
+    const listed = isListed(getSshBlock(old));
     if (runsOnce(added) && stored === step && !isSameMachine && listed !== false)
       return runOnceError(step!, old, added);
     // On one machine, `createRepeatedRunCheck` distinguishes a renamed command from a new key.
@@ -51,19 +49,25 @@ export function createHostChangeCheck(config: Value): (change: Change) => readon
     return isPair && isRenamed(added) ? renamedHostError(added) : undefined;
   };
   return ({ type, decision: { action }, before, after }) => {
-    const [object, opposite] = action === "create" ? [after, "delete"] : [before, "create"];
+    if (isDone || (action !== "create" && action !== "delete")) return [];
+    const object = action === "create" ? after : before;
+    const opposite = action === "create" ? "delete" : "create";
     const kind = kinds.get(type);
-    if (isDone || kind?.role !== "step" || isSkipped(object)) return [];
-    if (action === "create" ? !runsOnce(after) && !isRenamed(after) : action !== "delete") return [];
+    if (kind?.role !== "step" || isSkipped(object)) return [];
+    if (action === "create" && !runsOnce(after) && !isRenamed(after)) return [];
     const run = identifyRun(type, object);
     // An older state has no `step_address`, and neither have most steps that manage an object.
     const work = run ?? identifyObject({ name: type, schema: kind.schema }, object, "");
+    const isRun = run !== undefined;
+    const checkAgainst = (other: Value) =>
+      action === "create" ? check(other, object, isRun) : check(object, other, isRun);
     for (const key of [getStringAt(object, at("step_address")), work].filter((one) => one !== undefined)) {
       planned.getOrInsert(action + key, []).push(object);
       for (const other of planned.get(opposite + key) ?? []) {
-        const error = action === "create" ? check(other, object, !!run) : check(object, other, !!run);
-        isDone = error !== undefined;
-        if (error) return [error];
+        const error = checkAgainst(other);
+        if (error === undefined) continue;
+        isDone = true;
+        return [error];
       }
     }
     return [];

@@ -23,25 +23,23 @@ export function isKeptEdit(
 ): boolean {
   const { amends, overrides } = getPathTraits(kinds.get(instance.type)!.schema);
   // A later step can neither purge a delivered file nor change its type.
-  const setsPermissions =
-    (overrides || amends === "permissions") && (getProperty(claim.key) ?? "type") !== "type";
+  const property = getProperty(claim.key);
+  const isPermission = property !== undefined && property !== "type";
+  const setsPermissions = isPermission && (overrides || amends === "permissions");
   if (!isFilePart(claim) && !setsPermissions) return false;
   const own = plainObject(instance.after);
   const names = (kinds.get(instance.type)!.schema.attributes.id?.reveals ?? []).filter(
     (name) => name !== "path",
   );
   const file = getOwnPath(own);
-  return (
-    listLaterEdits(delivered.step)?.some(
-      ({ type, path, settings }) =>
-        type === instance.type &&
-        path === file &&
-        names.every(
-          (name) =>
-            typeof settings[name] !== "string" ||
-            typeof own[name] !== "string" ||
-            settings[name] === own[name],
-        ),
-    ) ?? true
-  );
+  const edits = listLaterEdits(delivered.step);
+  if (edits === null) return true;
+  return edits.some(({ type, path, settings }) => {
+    if (type !== instance.type || path !== file) return false;
+    return !names.some((name) => areDifferentStrings(settings[name], own[name]));
+  });
+}
+
+function areDifferentStrings(a: unknown, b: unknown): boolean {
+  return typeof a === "string" && typeof b === "string" && a !== b;
 }

@@ -27,16 +27,15 @@ export function omitClaimedWarnings(
   const byHost = Map.groupBy(instances, ({ object }) => getHostIdentity(getSshBlock(object)));
   const neighbours = new Map([...byHost.values()].flatMap((all) => all.map(({ address }) => [address, all])));
   const getModel = memoize((all: readonly Instance[]) => new HostModel(all.map(toStep)));
-  return diagnostics.filter(
-    ({ key, address = "" }) =>
-      key === undefined ||
-      !getModel(neighbours.get(address) ?? [])
-        .at(key)
-        .some(
-          ({ step, claim: { role } }) =>
-            step.instance.resource !== address && (role === "sets" || role === "delivers"),
-        ),
-  );
+  return diagnostics.filter(({ key, address = "" }) => {
+    if (key === undefined) return true;
+    const claimants = getModel(neighbours.get(address) ?? []).at(key);
+    const isClaimed = claimants.some(
+      ({ step, claim: { role } }) =>
+        step.instance.resource !== address && (role === "sets" || role === "delivers"),
+    );
+    return !isClaimed;
+  });
 }
 
 const toStep = ({ address, type, object }: Instance) =>

@@ -22,7 +22,7 @@ export class PlannedLinks {
     const steps = instances.map(toModelStep);
     for (const step of steps) {
       const claims = step.claims.filter((claim) => isLink(claim) || isTarget(claim) || claim.entries);
-      this.#isEmpty &&= claims.length === 0;
+      if (claims.length > 0) this.#isEmpty = false;
       this.#links.add(
         step,
         claims.map((claim) => ({ ...claim, key: claim.configuredKey ?? claim.key })),
@@ -44,7 +44,8 @@ export class PlannedLinks {
   #resolveStep(step: ModelStep): ModelStep {
     const paths = Map.groupBy(step.claims, ({ key, configuredKey }) => getKeyPath(configuredKey ?? key));
     const names = [...paths].flatMap(([path, claims]) => {
-      const real = path && this.#follow(path, step, claims);
+      if (!path) return [];
+      const real = this.#follow(path, step, claims);
       return real === path ? [] : [[path, real]];
     });
     if (names.length === 0) return step;

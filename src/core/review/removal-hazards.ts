@@ -25,7 +25,9 @@ export class RemovalHazards {
   findKept(destroy: Change): readonly Key[] {
     // Equal instances have the same description, which would make them count as one instance.
     const released = findReleasedObject({ ...destroy, subject: { address: "" } });
-    return (released && decideVerdict(released, this.#getHost(destroy.before).declared)?.kept) ?? [];
+    if (released === undefined) return [];
+    const verdict = decideVerdict(released, this.#getHost(destroy.before).declared);
+    return verdict?.kept ?? [];
   }
 
   /** Records a change. If it conflicts with a removal, the error is returned for the change that comes second. */
@@ -62,20 +64,19 @@ function findHolder(released: ReleasedObject, declared: DeclaredObjects): Declar
   const { type, before, priorPrivate, kept: settled = [] } = change;
   const removes = removesObject(change);
   if (removes === "possibly" && isKeptOnRemoval(type, before, priorPrivate!)) return undefined;
-  const { successor, kept } = declared.release(
-    released,
-    (other) =>
-      (other.resource !== change.resource || mayRenameData(released, other)) &&
-      // The provider sees a changing instance again during the apply, where an update keeps or restores its object.
-      (removes === "yes" || other.decision.action === "none"),
-  );
+  const { successor, kept } = declared.release(released, (other) => {
+    const isItself = other.resource === change.resource;
+    if (isItself && !mayRenameData(released, other)) return false;
+    // The provider sees a changing instance again during the apply, where an update keeps or restores its object.
+    return removes === "yes" || other.decision.action === "none";
+  });
   // An update leaves the previous object of a kind that is kept by default, such as a package.
   const deletesWhole =
     removes === "no"
       ? released.isWhole && kinds.get(type)!.schema.attributes.on_remove?.default !== "keep"
       : !includesKey(settled, sharedAccount);
-  if (deletesWhole && successor !== undefined && (successor.shares !== "entry" || parts.length === 0))
-    return successor.step;
+  const sharesOnlyParts = successor?.shares === "entry" && parts.length > 0;
+  if (deletesWhole && successor !== undefined && !sharesOnlyParts) return successor.step;
   const deleted = subtractKeys(parts, settled);
   return kept.find(({ key }) => includesKey(deleted, key))?.step;
 }

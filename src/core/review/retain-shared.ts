@@ -42,10 +42,14 @@ export function retainShared(changes: readonly Change[]): Map<Change, Verdict> {
     return new Map([...byHost].map(([host, declared]) => [host, new DeclaredObjects(declared)]));
   });
   for (const change of changes) {
-    const released = change.outside ? undefined : findReleasedObject(change);
-    const host = released && getEndpoint(getSshBlock(change.before));
-    const declared = host === undefined ? undefined : getHosts().get(host);
-    const verdict = released && declared && decideVerdict(released, declared);
+    if (change.outside) continue;
+    const released = findReleasedObject(change);
+    if (released === undefined) continue;
+    const host = getEndpoint(getSshBlock(change.before));
+    if (host === undefined) continue;
+    const declared = getHosts().get(host);
+    if (declared === undefined) continue;
+    const verdict = decideVerdict(released, declared);
     if (verdict !== undefined) verdicts.set(change, verdict);
   }
   return verdicts;
@@ -69,16 +73,15 @@ export function decideVerdict(released: ReleasedObject, declared: DeclaredObject
       released,
       (other) => isItself(other) && (isDeletedLast(decision) || mayRenameData(released, other)),
     );
-    const successors = [byOthers, byItself, ...(changeDeletesData(change) ? [byUnselected] : [])].flatMap(
-      ({ successor }) => successor ?? [],
-    );
+    const releases = [byOthers, byItself];
+    if (changeDeletesData(change)) releases.push(byUnselected);
+    const successors = releases.flatMap(({ successor }) => successor ?? []);
     const successor = successors.find(({ shares }) => shares === "object") ?? successors[0];
-    const revocation = successor && revokeUnsharedParts(released, kept);
-    if (revocation !== undefined) return revocation;
     if (successor !== undefined) {
+      const revocation = revokeUnsharedParts(released, kept);
+      if (revocation !== undefined) return revocation;
       const holder = successor.step.change;
-      const keeps =
-        successor.shares === "contents" ? "managed_contents" : isItself(holder) ? "same_object" : "shared";
+      const keeps = getRetention(successor.shares === "contents", isItself(holder));
       return {
         decision: avoidingHost.has(decision.keeps)
           ? decision
@@ -99,16 +102,21 @@ export function decideVerdict(released: ReleasedObject, declared: DeclaredObject
   return kept.length === 0 ? undefined : { decision: withKeptParts(released, kept), kept };
 }
 
+function getRetention(sharesContents: boolean, isOwnReplacement: boolean): NonNullable<Verdict["retention"]> {
+  if (sharesContents) return "managed_contents";
+  return isOwnReplacement ? "same_object" : "shared";
+}
+
 /** Limits the revocation of an account that another step declares to the parts that no step claims, if there are any. */
 function revokeUnsharedParts(released: ReleasedObject, kept: readonly Key[]): Verdict | undefined {
   const { leavesAccess: _, ...decision } = released.change.decision;
-  const parts = getRevocation(decision) === "account" ? subtractKeys(released.parts, kept) : [];
+  if (getRevocation(decision) !== "account") return undefined;
+  const parts = subtractKeys(released.parts, kept);
+  if (parts.length === 0) return undefined;
   const besides = parts.map(
     (part) => `revokes the ${describePart(released, part)}, which no other step declares`,
   );
-  return parts.length === 0
-    ? undefined
-    : { decision: { ...decision, besides }, kept: [sharedAccount, ...kept] };
+  return { decision: { ...decision, besides }, kept: [sharedAccount, ...kept] };
 }
 
 /** Names the created parts that stay with a kept object although no step claims them, such as a group membership. */
@@ -150,17 +158,12 @@ function withKeptParts({ change, claims, isWhole, parts }: ReleasedObject, kept:
   );
   if (keepsData && decision.keeps === undefined) {
     const { location } = getDataLossDeclaration(type)!;
-    return {
-      ...decision,
-      keepsData,
-      besides: [
-        `keeps ${location}, because another step ${kept.some(isPathKey) ? "manages a path in it" : "uses it"}`,
-      ],
-    };
+    const usage = kept.some(isPathKey) ? "manages a path in it" : "uses it";
+    return { ...decision, keepsData, besides: [`keeps ${location}, because another step ${usage}`] };
   }
-  return !isWhole && !changesId(change) && subtractKeys(parts, kept).length === 0
-    ? withoutRemovals(decision)
-    : decision;
+  if (isWhole || changesId(change)) return decision;
+  const keepsAllParts = subtractKeys(parts, kept).length === 0;
+  return keepsAllParts ? withoutRemovals(decision) : decision;
 }
 
 /** Marks an update as up to date if its only work was a removal that does not happen. */

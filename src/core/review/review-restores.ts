@@ -21,6 +21,9 @@ const obstacle: RunObstacle = {
 const markUnrestorable = <C extends Change>(step: C) =>
   [step, { besides: [...new Set(step.decision.besides).add(unrestorableNote)] }] as const;
 
+const changesWithoutSaving = ({ type, decision, after }: Change): boolean =>
+  !isUpToDate(decision) && !leavesHostUnchanged(type) && !savesFiles(kinds.get(type)!, after);
+
 /** Yields additions to decisions: a note for a change that cannot be restored, and a handler's obstacle after a revert. */
 export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip: boolean) {
   const applied = changes.filter(appliesObject);
@@ -40,12 +43,7 @@ export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip
     // Only a user who has requested the restore needs to know its limits.
     if (getFields(after)!.get("restore_on_failure")!.data === true) {
       for (const step of new Set([...steps, ...onHost.filter((one) => notifies(one.after))]))
-        if (
-          !isUpToDate(step.decision) &&
-          !leavesHostUnchanged(step.type) &&
-          !savesFiles(kinds.get(step.type)!, step.after)
-        )
-          yield markUnrestorable(step);
+        if (changesWithoutSaving(step)) yield markUnrestorable(step);
       for (const step of removals.get(subject.host) ?? [])
         if (notifies(step.before) && !savesRemoval(kinds.get(step.type)!, step.before))
           yield markUnrestorable(step);
