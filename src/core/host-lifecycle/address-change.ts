@@ -28,7 +28,8 @@ export function warnAboutAddressChange(
 ): readonly Diagnostic[] {
   if (engine !== "standalone" || isNull(prior) || isNull(config) || kinds.get(type)!.role === "action")
     return [];
-  const [stored, configured] = [getSshBlock(prior), getSshBlock(config)];
+  const stored = getSshBlock(prior);
+  const configured = getSshBlock(config);
   if (getEndpoint(configured) === undefined || !mayBeClone(stored, configured, undefined)) return [];
   const key = `host-address-changed ${getEndpoint(stored)}`;
   if (walk.isRepeatedWarning(key)) return [];

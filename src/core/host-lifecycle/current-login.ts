@@ -36,17 +36,15 @@ export function withStoredPaths(
   data: PrivateData,
 ): Value | undefined {
   if (isNull(prior)) return undefined;
-  const [stored, desired] = [getSshBlock(prior), getSshBlock(config)];
+  const stored = getSshBlock(prior);
+  const desired = getSshBlock(config);
   if (stored === undefined || desired === undefined || valuesEqual(stored, desired)) return undefined;
   // During an apply, the engine only plans instances that already have a change, which includes the new paths.
   if (walk.applyPhase !== "no") return undefined;
   const entry = configured.now.loginFiles.findEntry(desired, data.loginFiles);
   const needsLogin = kind.role === "step" && !wasSkipped(getFields(prior));
-  if (
-    entry === undefined ||
-    (needsLogin && entry !== data.loginFiles) ||
-    !haveSameFileSettings(stored, desired)
-  )
-    return undefined;
+  if (entry === undefined) return undefined;
+  if (needsLogin && entry !== data.loginFiles) return undefined;
+  if (!haveSameFileSettings(stored, desired)) return undefined;
   return setPath(config, at("ssh"), () => copyLoginFiles(stored, desired));
 }

@@ -29,10 +29,8 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
     const updated = isCurrent ? priorPrivate : updatePrivate(kind.schema, priorPrivate, { kept });
     return planResource(context, { ...request, priorPrivate: updated });
   }
-  const [stored, data] = [
-    plainObject(prior),
-    { ...decodePrivate(kind.schema, priorPrivate), keepsAccess: false, kept: [] },
-  ];
+  const stored = plainObject(prior);
+  const data = { ...decodePrivate(kind.schema, priorPrivate), keepsAccess: false, kept: [] };
   const revokes = revokesAccess(kind, stored, data) && getKeepReason(kind, stored, data) === undefined;
   const isStandalone = context.engine === "standalone";
   const isOpen = revokes && !request.keepsAccess && (isStandalone || request.keepsAccess === undefined);
@@ -42,11 +40,10 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
     ...request,
     priorPrivate: updatePrivate(kind.schema, priorPrivate, { keepsAccess: keepsAccess === true, kept }),
   });
-  const dependsOnCause = revokesExistingAccess(response.decision);
+  if (keepsAccess !== undefined || !revokesExistingAccess(response.decision)) return response;
   // During an apply, the engine only plans the removal of objects that it has replaced.
-  return keepsAccess === undefined && dependsOnCause && context.walk.applyPhase !== "yes"
-    ? prependDiagnostics([unknownCauseError(request)], response)
-    : response;
+  if (context.walk.applyPhase === "yes") return response;
+  return prependDiagnostics([unknownCauseError(request)], response);
 }
 
 /** Returns whether the host of an instance has left the configuration, or undefined if the provider cannot determine that. */
@@ -56,8 +53,9 @@ function inferKeepsAccess(
 ): boolean | undefined {
   if (engine === "embedded" || isDelegated(prior) || walk.removals.hasPlannedOnHost(prior)) return false;
   const isListed = configured.now.isHostListed(getSshBlock(prior));
+  if (isListed !== undefined) return !isListed;
   // Conn3x has already reported the removed steps, so only a key is gone, and nothing else is left on its host.
-  return isListed === undefined ? engine === "attached" || undefined : !isListed;
+  return engine === "attached" ? true : undefined;
 }
 
 const unknownCauseError = ({ type, prior }: PlanRequest): Diagnostic =>

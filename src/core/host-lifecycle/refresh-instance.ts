@@ -52,9 +52,8 @@ function refreshObject(context: ProviderContext, request: ReadRequest): Promise<
 function explainUnread(context: ProviderContext, request: ReadRequest, response: ReadResponse): ReadResponse {
   const isStored = request.login === undefined && context.engine !== "embedded";
   const failed = response.diagnostics.find(isHostLevelDiagnostic);
-  const isStrict =
-    context.configured.now.isRefreshStrict &&
-    !(failed && isDeclaredGone(context, getSshBlock(request.current)));
+  const isGone = () => failed !== undefined && isDeclaredGone(context, getSshBlock(request.current));
+  const isStrict = context.configured.now.isRefreshStrict && !isGone();
   const mayBeOutdated = isStored && failed !== undefined && failed.code !== "host-unreachable";
   const isRepeated =
     !isStrict && !request.isEnding && failed !== undefined && wasReported(context, request, failed);

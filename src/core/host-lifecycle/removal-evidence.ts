@@ -41,8 +41,10 @@ export class RemovalEvidence {
 
   /** Records an instance that is in the configuration. `prior` is null if the instance is new. */
   recordPlanned(prior: Value, planned: Value): void {
-    const [stored, configured] = [getSshBlock(prior), getSshBlock(planned)];
-    const [from, to] = [getHostIdentity(stored), getHostIdentity(configured)];
+    const stored = getSshBlock(prior);
+    const configured = getSshBlock(planned);
+    const from = getHostIdentity(stored);
+    const to = getHostIdentity(configured);
     // A circuit's host keeps its name at a new address. Any other instance may have moved to another host.
     const isSameHost =
       getLoginName(stored) !== undefined && getLoginName(stored) === getLoginName(configured);
@@ -74,8 +76,9 @@ export class RemovalEvidence {
   waitUnlessCrowded(): Promise<void> {
     return new Promise((resolve) => {
       void this.waitForOtherPlans().then(resolve);
-      if (this.#optionalWaits.push(resolve) > maxOptionalWaits)
-        for (const end of this.#optionalWaits.slice(-maxOptionalWaits - 1)) end();
+      this.#optionalWaits.push(resolve);
+      if (this.#optionalWaits.length <= maxOptionalWaits) return;
+      for (const end of this.#optionalWaits.slice(-maxOptionalWaits - 1)) end();
     });
   }
 
@@ -92,7 +95,8 @@ export class RemovalEvidence {
   /** Returns the reason why a destroy that is being planned must leave its object alone, if there is one. */
   findKeepReason(type: string, prior: Value): "module_kept" | "host_replaced" | undefined {
     const host = getHostIdentity(getSshBlock(prior));
-    if ((isDelegated(prior) ? this.#allScopes : this.#getScopes(host)).keeps(prior)) return "module_kept";
+    const scopes = isDelegated(prior) ? this.#allScopes : this.#getScopes(host);
+    if (scopes.keeps(prior)) return "module_kept";
     // An apply only plans the destroys of `create_before_destroy`, each after its replacement. If no object has been
     // planned on this host, the replacement is on another machine.
     const hasLeftHost =
@@ -104,9 +108,11 @@ export class RemovalEvidence {
 
   /** Checks whether the configuration has only other values of `host_id` for the host of a stored object. */
   isOnReplacedMachine(prior: Value): boolean {
-    const [id, host] = [getHostId(prior), getHostIdentity(getSshBlock(prior))];
-    const ids = host === undefined ? undefined : this.#hostIds.get(host);
-    return id !== undefined && ids !== undefined && ids.size > 0 && !ids.has(id);
+    const id = getHostId(prior);
+    const host = getHostIdentity(getSshBlock(prior));
+    if (id === undefined || host === undefined) return false;
+    const ids = this.#hostIds.get(host);
+    return ids !== undefined && ids.size > 0 && !ids.has(id);
   }
 
   #getScopes(host: string | undefined): RemovalScopes {
