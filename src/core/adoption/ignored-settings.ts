@@ -53,20 +53,16 @@ export function preserveIgnoredSettings(
 }
 
 /** Returns the desired settings of a new instance as the apply would use them for the object that was found. */
-export const getSettingsForCreate = (
+export function getSettingsForCreate(
   kind: StepKind,
   planned: Value,
   desired: PlainObject,
   found: ReadResult<unknown>,
-): PlainObject =>
-  found.state === "present"
-    ? preserveIgnoredSettings(
-        kind,
-        desired,
-        found.facts,
-        findIgnoredOnAdoption(kind, planned, desired, found),
-      )
-    : desired;
+): PlainObject {
+  if (found.state !== "present") return desired;
+  const ignored = findIgnoredOnAdoption(kind, planned, desired, found);
+  return preserveIgnoredSettings(kind, desired, found.facts, ignored);
+}
 
 /** Returns a planned object with null in place of the attributes that are only known after the apply. */
 export const withoutUnknowns = (object: PlainObject): PlainObject =>
