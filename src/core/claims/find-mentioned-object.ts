@@ -24,7 +24,8 @@ export function findMentionedObject(
     .split("\n")
     .filter((line) => missingPattern.test(line))
     .flatMap((line) => line.split(/[\s'"‘’`:,]+|\.(?=\s|$)/));
-  for (const claim of words.length === 0 ? [] : listStoredClaims(type, planned)) {
+  if (words.length === 0) return undefined;
+  for (const claim of listStoredClaims(type, planned)) {
     if (claim.role === "needs" || claim.role === "forbids" || !isOnObject(claim)) continue;
     const path = getKeyPath(claim.key);
     if (path !== undefined && words.some((word) => word === path || (isNew && word.startsWith(`${path}/`))))

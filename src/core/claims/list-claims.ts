@@ -36,17 +36,18 @@ export interface ClaimsOptions {
  * empty while a setting that identifies the object is unknown.
  */
 export function listClaims(kind: StepKind, value: Value, options: ClaimsOptions = {}): readonly Claim[] {
-  const [object, declared] = [plainObject(value), listDeclaredClaims(kind, value, options)];
+  const object = plainObject(value);
+  const declared = listDeclaredClaims(kind, value, options);
   const keys = listObjectIds(kind.schema, value, options.realNames).map((name) => [`${kind.name}:${name}`]);
   return [...declared, ...keys.flatMap((key) => claimOwnObject(kind, object, key, declared))];
 }
 
 /** Returns the claims of an object in the state, which may have sensitivity marks. A skipped step and a handler have none. */
 export function listStoredClaims(type: string, object: Value): readonly Claim[] {
-  const [kind, { value }] = [kinds.get(type), unmarkDeep(object)];
-  return kind?.role !== "step" || isNull(value) || wasSkipped(getFields(value))
-    ? []
-    : listClaims(kind, value);
+  const kind = kinds.get(type);
+  const { value } = unmarkDeep(object);
+  if (kind?.role !== "step" || isNull(value) || wasSkipped(getFields(value))) return [];
+  return listClaims(kind, value);
 }
 
 /** Like {@link listClaims}, but without the claims that the ID implies. */
@@ -62,15 +63,14 @@ export function listDeclaredClaims(
   const realPaths = realNames && getRealPaths(realNames);
   const { ssh } = object;
   const hasTrustedAccounts = isPlainObject(ssh) && Boolean(ssh.trusted_users ?? ssh.trusted_groups);
-  return (
-    claims?.({
-      ...toObjectRequest(kind, complete),
-      ...known,
-      realNames,
-      readLocalFile,
-      hasTrustedAccounts,
-    }) ?? []
-  )
+  if (claims === undefined) return [];
+  return claims({
+    ...toObjectRequest(kind, complete),
+    ...known,
+    realNames,
+    readLocalFile,
+    hasTrustedAccounts,
+  })
     .map((claim) =>
       editedFile && claim.edit
         ? { ...claim, undo: (content: Buffer) => removeEdit(kind, complete, content) }
@@ -99,14 +99,15 @@ function resolvePath(claim: Claim, realPaths: ReadonlyMap<string, string>): Clai
   const { key, except } = claim;
   const path = withAncestors(getKeyPath(key) ?? "").findLast((one) => realPaths.has(one));
   if (path === undefined) return claim;
-  const [configured, real] = [pathKey(path), pathKey(realPaths.get(path)!)];
+  const configured = pathKey(path);
+  const real = pathKey(realPaths.get(path)!);
+  const toConfiguredKey = (inner: Key): Key =>
+    containsKey(real, inner) ? [...configured, ...inner.slice(real.length)] : inner;
   return {
     ...claim,
     key: [...real, ...key.slice(configured.length)],
     configuredKey: key,
-    except:
-      except &&
-      ((inner) => except(containsKey(real, inner) ? [...configured, ...inner.slice(real.length)] : inner)),
+    except: except && ((inner) => except(toConfiguredKey(inner))),
   };
 }
 
@@ -148,7 +149,8 @@ function decode(text: string): Plain {
   }
 }
 
-const isEquivalent = ({ equivalent, fits }: AttributeSchema, a: Plain, b: Plain): boolean =>
-  isDeepStrictEqual(a, b) ||
-  equivalent?.(a, b) === true ||
-  (fits !== undefined && typeof a === "string" && typeof b === "string" && (fits(a, b) || fits(b, a)));
+function isEquivalent({ equivalent, fits }: AttributeSchema, a: Plain, b: Plain): boolean {
+  if (isDeepStrictEqual(a, b) || equivalent?.(a, b) === true) return true;
+  if (fits === undefined || typeof a !== "string" || typeof b !== "string") return false;
+  return fits(a, b) || fits(b, a);
+}

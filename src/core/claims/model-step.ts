@@ -41,23 +41,23 @@ export interface ModelStep<I = DeclaredInstance> extends Step {
 
 /** Returns the step for the planned object of an instance. It has no claims if the instance is skipped. */
 export function toModelStep<I extends DeclaredInstance>(instance: I): ModelStep<I> {
-  const { type, after, resource, predecessors, realNames, addSecrets } = instance;
-  const [kind, when] = [kinds.get(type), getFields(after)?.get("when")];
-  const claims =
-    kind?.role !== "step" || wasSkipped(getFields(after)) || instance.decision?.isSuspended
-      ? []
-      : applyDriftPolicy(
-          kind.schema,
-          instance,
-          listClaims(kind, after, { realNames, addSecrets, isNew: createsObject(instance) }),
-        );
+  const { after, resource, predecessors } = instance;
+  const when = getFields(after)?.get("when");
   return {
     instance,
-    claims,
+    claims: listModelClaims(instance),
     isCertain: when === undefined || isWhollyKnown(when),
     isChanging: mayChangeHost(instance),
     order: predecessors && { resource, predecessors },
   };
+}
+
+function listModelClaims(instance: DeclaredInstance): readonly Claim[] {
+  const { type, after, decision, realNames, addSecrets } = instance;
+  const kind = kinds.get(type);
+  if (kind?.role !== "step" || wasSkipped(getFields(after)) || decision?.isSuspended) return [];
+  const claims = listClaims(kind, after, { realNames, addSecrets, isNew: createsObject(instance) });
+  return applyDriftPolicy(kind.schema, instance, claims);
 }
 
 /** Checks whether an instance may have work to do. Otherwise, the host was found to satisfy it. */
@@ -65,15 +65,15 @@ export const mayChangeHost = ({ decision }: DeclaredInstance): boolean =>
   decision === undefined || (decision.action !== "none" && !isUpToDate(decision));
 
 /** Checks whether the plan creates the object of an instance. That includes a step whose `when` has become true. */
-export const createsObject = ({
+export function createsObject({
   decision,
   before,
-}: Pick<DeclaredInstance, "decision" | "before">): boolean | undefined =>
-  decision &&
-  decision.found === undefined &&
-  (decision.action === "create" ||
-    decision.action === "replace" ||
-    (before !== undefined && wasSkipped(getFields(before))));
+}: Pick<DeclaredInstance, "decision" | "before">): boolean | undefined {
+  if (decision === undefined) return undefined;
+  if (decision.found !== undefined) return false;
+  if (decision.action === "create" || decision.action === "replace") return true;
+  return before !== undefined && wasSkipped(getFields(before));
+}
 
 /** Drops the claims whose values were only read from the host, and marks those whose drift is not reverted. */
 function applyDriftPolicy(
@@ -87,11 +87,13 @@ function applyDriftPolicy(
   const ignoredGroups = [...ignore].flatMap((name) => schema.attributes[name]?.oneOf ?? []);
   const isEnforced = (claim: Claim): boolean => {
     const { key, setting } = claim;
-    const [{ identity, oneOf, computed } = {}, property] = [schema.attributes[setting], getProperty(key)];
+    const { identity, oneOf, computed } = schema.attributes[setting] ?? {};
+    const property = getProperty(key);
     // The object as a whole, and its edit of a file, depend on all settings.
     if (isIdClaim(claim) || isFilePart(claim)) return revertsDrift && ignore.size === 0;
     // No drift policy lets a step work on a path of another file type.
-    if (identity && getKeyPath(key) !== undefined && (property ?? "type") === "type") return true;
+    const isOnFileType = property === undefined || property === "type";
+    if (identity && isOnFileType && getKeyPath(key) !== undefined) return true;
     if (computed) return revertsDrift && wanted.has(setting);
     return revertsDrift && !ignore.has(setting) && !ignoredGroups.some((group) => group === oneOf);
   };
