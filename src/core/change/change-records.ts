@@ -85,23 +85,24 @@ export class ChangeRecord {
     const { context, session, request, data, isCreate } = this.#step;
     const { changeRecords: known, unsettled } = data;
     const earlier = findChangeRecords(context, session, listRecordKeys(request.prior, known));
-    const settings = (outcome === "failed" && known?.settings) || hashSettings(this.#step);
+    const priorSettings = outcome === "failed" ? known?.settings : undefined;
+    const settings = priorSettings ?? hashSettings(this.#step);
     const own = this.name === undefined ? (known?.names ?? []) : [this.name];
-    const found = [
-      // A plan without a refresh has not seen the other records, so they remain evidence for the next plan.
-      ...earlier.filter((name) => unsettled || isKnownRecord(name, known)),
-      ...(settings === known?.settings && !isCreate ? [] : findChangeRecords(context, session, [settings])),
-    ];
+    // A plan without a refresh has not seen the other records, so they remain evidence for the next plan.
+    const found = earlier.filter((name) => unsettled || isKnownRecord(name, known));
+    const hasNewSettings = isCreate || settings !== known?.settings;
+    if (hasNewSettings) found.push(...findChangeRecords(context, session, [settings]));
     const run = this.#isNeeded ? context.walk.id : known?.run;
     return { settings, ...(run !== undefined && { run }), names: [...new Set([...own, ...found])] };
   }
 }
 
 /** Returns the script that deletes the records of a removed instance, or undefined if its host has none or is out of reach. */
-export const buildRecordDeletion = (
+export function buildRecordDeletion(
   prior: Value,
   { changeRecords: known, abandoned, unread }: PrivateData,
-): Script | undefined =>
-  !known?.names.length || abandoned !== undefined || unread
-    ? undefined
-    : deleteChangeRecords(listAllKeys(prior, known));
+): Script | undefined {
+  if (known === undefined || known.names.length === 0) return undefined;
+  if (abandoned !== undefined || unread) return undefined;
+  return deleteChangeRecords(listAllKeys(prior, known));
+}
