@@ -3,7 +3,7 @@
  * (`config`) and host (`web1`).
  */
 import { getInstanceSubject, type InstanceIdentity } from "../../engine/index.ts";
-import { formatAddress, type InstanceAddress, parseAddress } from "../../values/address.ts";
+import { formatResourceAddress, type InstanceAddress, parseAddress } from "../../values/address.ts";
 
 /**
  * Extracts the step, host and `circuit` block name from a resource address that is no longer in the configuration, such
@@ -15,5 +15,5 @@ export function instanceFromAddress(
   const parsed = parseAddress(address);
   if (parsed === undefined) return undefined;
   const { name, key } = parsed;
-  return { ...getInstanceSubject(undefined, formatAddress({ ...parsed, key: undefined }), key), name, key };
+  return { ...getInstanceSubject(undefined, formatResourceAddress(parsed), key), name, key };
 }
