@@ -120,6 +120,7 @@ export type { Key } from "../model/key.ts";
 export { normalizeLogin, trustSettings } from "../host/login/index.ts";
 export { addressChangedWarning } from "./host-lifecycle/address-change.ts";
 export { isDelegated } from "./host-lifecycle/removal-evidence.ts";
+export { RequestTracker } from "./host-lifecycle/request-tracker.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
 export { createLostRunCheck } from "./handlers/missed-handlers.ts";
 export { describeRun } from "./handlers/describe-run.ts";

@@ -8,11 +8,11 @@ import { getFields, getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { RemovalScopes } from "../objects/removal-scopes.ts";
+import { RequestTracker } from "./request-tracker.ts";
 
 /** Checks whether a stored object belongs to a step or handler with `run_on`. */
 export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("delegated")?.data === true;
 
-const quietMilliseconds = 1500;
 /** Each waiting destroy occupies one of the engine's ten parallel operations. */
 const maxOptionalWaits = 5;
 
@@ -26,17 +26,12 @@ export class RemovalEvidence {
   readonly #allScopes = new RemovalScopes();
   readonly #created = new Set<string>();
   #quiet: Promise<void> | undefined;
-  #quietTimer: NodeJS.Timeout | undefined;
-  #pendingRequests = 0;
+  readonly #requests = new RequestTracker();
   readonly #optionalWaits: (() => void)[] = [];
 
   /** Keeps the destroys waiting during a refresh, or during the plan of a configured instance. */
   track<T>(request: Promise<T>): Promise<T> {
-    this.#pendingRequests++;
-    return request.finally(() => {
-      this.#pendingRequests--;
-      this.#quietTimer?.refresh();
-    });
+    return this.#requests.track(request);
   }
 
   /** Records an instance that is in the configuration. `prior` is null if the instance is new. */
@@ -62,13 +57,7 @@ export class RemovalEvidence {
    * Instances that depend on a waiting destroy are still missing then. Only the first pause counts, to limit the delay.
    */
   waitForOtherPlans(): Promise<void> {
-    this.#quiet ??= new Promise((resolve) => {
-      this.#quietTimer = setTimeout(() => {
-        if (this.#pendingRequests > 0) return;
-        this.#quietTimer = undefined;
-        resolve();
-      }, quietMilliseconds);
-    });
+    this.#quiet ??= this.#requests.waitForPause();
     return this.#quiet;
   }
 
