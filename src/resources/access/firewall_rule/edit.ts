@@ -21,6 +21,11 @@ import {
 } from "../../framework/index.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
+/** An operation together with the change that it is part of, so that a batch can merge the changes of its steps. */
+type RuleOperation = Operation & { readonly ruleEdit: FirewallRuleEdit };
+
+const isRuleOperation = (operation: Operation): operation is RuleOperation => "ruleEdit" in operation;
+
 /**
  * Returns the host's active and saved firewall rules that have the same port, protocol and source as the configured
  * rule, without duplicates.
@@ -79,7 +84,7 @@ export function buildEditOperations(
   const { add, remove } = edit;
   if (add.length + remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);
-  const withEdit = (operations: readonly Operation[]) =>
+  const withEdit = (operations: readonly Operation[]): readonly RuleOperation[] =>
     operations.map((one) => ({ ...one, ruleEdit: edit }));
   if (apply === undefined) return withEdit(store);
   const [verb, [first, ...more]] = add.length > 0 ? ["set", add] : ["remove", remove.slice(0, 1)];
@@ -95,5 +100,8 @@ export function buildEditOperations(
 }
 
 /** Returns the change that a result of {@link buildEditOperations} makes. */
-export const getRuleEdit = ([first]: readonly Operation[]): FirewallRuleEdit =>
-  (first as Operation & { readonly ruleEdit: FirewallRuleEdit }).ruleEdit;
+export function getRuleEdit(operations: readonly Operation[]): FirewallRuleEdit {
+  const operation = operations.find(isRuleOperation);
+  if (operation === undefined) throw new TypeError("expected the operations of a firewall rule");
+  return operation.ruleEdit;
+}
