@@ -23,12 +23,14 @@ export function withAdoptionWarnings(provider: Provider): Provider {
     if (isApplying || found !== "different" || action === "replace") return [];
     const schema = provider.schema.resources.get(request.type)!;
     const names = findOverwrittenSettings(schema, request.config, response);
+    const list = names.join(", ");
+    const overwritten = names.length === 0 ? "the settings that differ" : `its ${list}`;
     const warning = warningDiagnostic(
       "object-will-be-adopted",
       // Put the setting names in the summary, because OpenTofu and Terraform collapse warnings that have the same
       // summary.
-      `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
-      `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run "conn3x plan -engine=tofu" (or -engine=terraform) to list all adopted objects with their differences.`,
+      `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${list}`}`,
+      `The object already exists on the host. Applying this plan overwrites ${overwritten}. Run "conn3x plan -engine=tofu" (or -engine=terraform) to list all adopted objects with their differences.`,
     );
     return [warning];
   });
@@ -43,15 +45,16 @@ function findOverwrittenSettings(
   config: Value,
   { planned, decision }: PlanResponse,
 ): readonly string[] {
-  const [set, wanted, existing] = [config, planned, decision.existing ?? planned].map(
-    (object) => getFields(unmarkDeep(object).value)!,
-  );
+  const getUnmarkedFields = (object: Value) => getFields(unmarkDeep(object).value)!;
+  const configured = getUnmarkedFields(config);
+  const wanted = getUnmarkedFields(planned);
+  const existing = getUnmarkedFields(decision.existing ?? planned);
   const differing = Object.keys(attributes).filter(
-    (name) => isWhollyKnown(wanted!.get(name)!) && !valuesEqual(wanted!.get(name)!, existing!.get(name)!),
+    (name) => isWhollyKnown(wanted.get(name)!) && !valuesEqual(wanted.get(name)!, existing.get(name)!),
   );
   const followed = differing.flatMap((name) => attributes[name]!.follows ?? []);
   return Object.entries(attributes)
-    .filter(([name, attribute]) => isConfigurable(attribute) && !isNull(set!.get(name)!))
+    .filter(([name, attribute]) => isConfigurable(attribute) && !isNull(configured.get(name)!))
     .filter(([name, { writeOnly }]) => differing.includes(writeOnly ?? name) || followed.includes(name))
     .map(([name]) => name);
 }

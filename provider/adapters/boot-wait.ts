@@ -37,7 +37,9 @@ export function withBootWait(
   const wait = async (type: string, config: Value, prior?: Value): Promise<void> => {
     const isNew = (prior === undefined || isNull(prior)) && getFields(config)?.get("when")?.data !== false;
     const login = getSshBlock(config);
-    if (!isNew || login === undefined || !(hasApplied || isApplying()) || !mayCreateMachines()) return;
+    if (!isNew || login === undefined) return;
+    const isInApply = hasApplied || isApplying();
+    if (!isInApply || !mayCreateMachines()) return;
     const session = provider.findSession?.({ type, current: config, private: new Uint8Array(), login });
     if (session !== undefined) await poll(session);
   };

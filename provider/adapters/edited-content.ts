@@ -13,11 +13,13 @@ export const withoutEditedFileSizes = (provider: Provider): Provider => ({
   ...provider,
   async readResource(request) {
     const response = await provider.readResource(request);
-    const [stored, read] = [getFields(request.current), getFields(response.state)];
+    const stored = getFields(request.current);
+    const read = getFields(response.state);
     if (stored === undefined || read === undefined) return response;
     const isSet = (name: string) => (read.get(name)?.data ?? null) !== null;
-    if (!isSet("later_edits") || !listContentHashes(provider.schema.resources.get(request.type)!).some(isSet))
-      return response;
+    if (!isSet("later_edits")) return response;
+    const hashes = listContentHashes(provider.schema.resources.get(request.type)!);
+    if (!hashes.some(isSet)) return response;
     const fields = [...read].map(
       ([name, value]) => [name, isContentPlaceholder(value) ? stored.get(name)! : value] as const,
     );

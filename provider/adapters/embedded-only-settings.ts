@@ -15,7 +15,8 @@ export function createSettingsCheck(): PlanCheck {
     if (shared !== undefined) {
       const run = runs.getOrInsertComputed(shared.run, () => ({ hosts: new Set(), isNeeded: false }));
       run.isNeeded ||= changesHost;
-      if (run.hosts.add(shared.host ?? getHostIdentity(ssh)).size > 1 && run.isNeeded)
+      run.hosts.add(shared.host ?? getHostIdentity(ssh));
+      if (run.hosts.size > 1 && run.isNeeded)
         return separateRunsError("OpenTofu and Terraform apply each host separately", "without -engine");
     }
     if (!changesHost) return undefined;

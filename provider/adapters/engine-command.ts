@@ -7,7 +7,10 @@ import type { ApplyPhase } from "../../src/core/index.ts";
 import { runProgramSync } from "../../src/platform/process/start.ts";
 
 let engineArguments: readonly string[] | undefined;
-const getEngineArguments = (): readonly string[] => (engineArguments ??= readEngineArguments());
+function getEngineArguments(): readonly string[] {
+  engineArguments ??= readEngineArguments();
+  return engineArguments;
+}
 
 /** Inspects the command line of the engine that started this process. The result is `possible` if that fails. */
 export const detectApplyPhase = (): ApplyPhase => classifyCommand(getEngineArguments(), process.env);

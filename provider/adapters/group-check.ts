@@ -15,10 +15,11 @@ export function createGroupCheck(config: Value): PlanCheck {
   const usages = toPlain(getFields(config)?.get("circuit_groups") ?? config);
   const circuits = isPlainObject(usages) ? Object.entries(usages) : [];
   return ({ type, decision, prior, planned: after }) => {
-    const argument = isNull(after) ? "hosts" : isSkipped(after) ? "when" : undefined;
+    if (!isNull(after) && !isSkipped(after)) return undefined;
     const removes =
       getFields(prior)?.has("on_remove") && removesObject({ type, decision, before: prior, after }) === "yes";
-    if (!argument || !removes || decision.keeps || detectDestroy()) return undefined;
+    if (!removes || decision.keeps || detectDestroy()) return undefined;
+    const argument = isNull(after) ? "hosts" : "when";
     return circuits.flatMap(([name, usage]) => checkGroupsExist(name, usage, argument))[0];
   };
 }

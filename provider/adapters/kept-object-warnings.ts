@@ -36,13 +36,17 @@ export function createKeptObjectCheck(): (request: PlanRequest, decision: Decisi
   return (request, { keeps }) => {
     const explanation = keeps && explanations[keeps];
     if (explanation === undefined || !needsWarning(request, keeps)) return [];
-    const [object, host] = [describeObject(request.type, request.prior), describeStoredHost(request.prior)];
+    const object = describeObject(request.type, request.prior);
+    const host = describeStoredHost(request.prior);
     const detail = `${object} is removed from the state but stays on ${host}, because ${explanation}`;
-    return [
-      keeps === "host_replaced" && ++onPreviousMachines > maxNamedOnPreviousMachines
-        ? warningDiagnostic("object-not-deleted", "Further objects stay on a previous machine", detail)
-        : warningDiagnostic("object-not-deleted", `Object stays on ${host}: ${object}`, detail),
-    ];
+    if (keeps === "host_replaced") {
+      onPreviousMachines++;
+      if (onPreviousMachines > maxNamedOnPreviousMachines)
+        return [
+          warningDiagnostic("object-not-deleted", "Further objects stay on a previous machine", detail),
+        ];
+    }
+    return [warningDiagnostic("object-not-deleted", `Object stays on ${host}: ${object}`, detail)];
   };
 }
 

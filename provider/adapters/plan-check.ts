@@ -36,7 +36,8 @@ export function withPlanCheck(
   return {
     ...provider,
     configure(config, ...rest) {
-      [check, isApplying] = [createCheck(config), isApplyCommand()];
+      check = createCheck(config);
+      isApplying = isApplyCommand();
       return provider.configure(config, ...rest);
     },
     readResource(request) {
@@ -67,8 +68,7 @@ function mayChangeHost({ type, prior }: PlanRequest, { decision, planned }: Plan
   // A handler has no `on_remove`, because it leaves no object to delete.
   if (isNull(planned) || isSkipped(planned))
     return decision.keeps === undefined && getFields(prior)!.has("on_remove");
+  if (decision.action !== "update") return true;
   const revision = getStringAt(planned, at("revision"));
-  return (
-    decision.action !== "update" || revision === undefined || revision !== getStringAt(prior, at("revision"))
-  );
+  return revision === undefined || revision !== getStringAt(prior, at("revision"));
 }

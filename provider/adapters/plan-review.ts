@@ -40,7 +40,8 @@ import { createWeakeningCheck } from "./weakening-warnings.ts";
  * declared, or fail. They also report conflicts, and changes that delete data, weaken a host or leave an object behind.
  */
 export function withPlanReview(provider: Provider): Provider {
-  let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+  let view = new PartialView();
+  let checkWeakening = createWeakeningCheck();
   const checkRepeatedRun = createRepeatedRunCheck();
   const checkAlias = createAliasCheck();
   const checkObstacle = createObstacleCheck();
@@ -58,13 +59,16 @@ export function withPlanReview(provider: Provider): Provider {
   const readNamesOfDestroyed = async (
     { type, prior, priorPrivate }: PlanRequest,
     { decision }: PlanResponse,
-  ) =>
-    decision.action === "delete" && decision.keeps === undefined && removalDeletesData(type, prior)
-      ? (await readResource({ type, current: prior, private: priorPrivate, isEnding: true })).realNames
-      : undefined;
+  ) => {
+    const deletes = decision.action === "delete" && decision.keeps === undefined;
+    if (!deletes || !removalDeletesData(type, prior)) return undefined;
+    const response = await readResource({ type, current: prior, private: priorPrivate, isEnding: true });
+    return response.realNames;
+  };
   const configure: Provider["configure"] = (config) => {
     // OpenTofu configures the provider again for the apply, in which it plans the same instances a second time.
-    [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+    view = new PartialView();
+    checkWeakening = createWeakeningCheck();
     checkHostChange = createHostChangeCheck(config);
     return provider.configure(config);
   };
@@ -79,9 +83,10 @@ export function withPlanReview(provider: Provider): Provider {
   const planResource: Provider["planResource"] = async (request) => {
     const response = await provider.planResource(request);
     const { action, keeps } = response.decision;
-    const deletes = action === "delete" && keeps === undefined && getPath(request.prior, at("on_remove"));
-    if (!deletes || wasSkipped(getFields(request.prior)) || view.removals.isApplying || detectDestroy())
-      return response;
+    if (action !== "delete" || keeps !== undefined) return response;
+    const hasObject =
+      getPath(request.prior, at("on_remove")) !== undefined && !wasSkipped(getFields(request.prior));
+    if (!hasObject || view.removals.isApplying || detectDestroy()) return response;
     await provider.waitForOtherPlans?.();
     const kept = view.removals.findKept(await describeChange(request, response));
     if (kept.length === 0) return response;
@@ -93,6 +98,12 @@ export function withPlanReview(provider: Provider): Provider {
     view.removals.isApplying = true;
     return provider.applyResource(request);
   };
+  const checkBeforeApply = (change: Change): readonly Diagnostic[] => [
+    ...checkObstacle(change),
+    ...checkRepeatedRun(change),
+    ...checkHostChange(change),
+    ...checkAlias(change),
+  ];
   const observed = { ...provider, readResource, planResource, applyResource, configure };
   return withPlanDiagnostics(observed, async (request, response, isApplying) => {
     if (hasErrors(response.diagnostics)) return [];
@@ -101,14 +112,15 @@ export function withPlanReview(provider: Provider): Provider {
     if (hasErrors(conflicts)) return conflicts;
     // The apply plans the destroy of a deposed object, but keeps that object if its replacement has written it.
     const isDeposed = isApplying && response.decision.action === "delete";
+    const isReported = ({ severity, code }: Diagnostic): boolean => {
+      if (isApplying && code === "authority-stays-trusted") return false;
+      return !isDeposed || severity === "error";
+    };
     return [
       ...conflicts,
       ...warnAboutDataLoss(change),
-      ...hazards.filter(({ severity, code }) =>
-        isApplying && code === "authority-stays-trusted" ? false : !isDeposed || severity === "error",
-      ),
-      ...(isApplying ? [] : checkObstacle(change)),
-      ...(isApplying ? [] : [...checkRepeatedRun(change), ...checkHostChange(change), ...checkAlias(change)]),
+      ...hazards.filter(isReported),
+      ...(isApplying ? [] : checkBeforeApply(change)),
       ...checkWeakening(change),
       ...checkKeptObject(request, response.decision),
     ];

@@ -25,9 +25,11 @@ export function createRolloutCheck(config: Value): PlanCheck {
   const circuits = new Map<string, PlannedCircuit>();
   return ({ ssh, object, prior, planned, changesHost }) => {
     const { circuit: name, host, member } = parseLoginName(ssh);
-    const size = host === undefined ? undefined : findBatchSize(config, name);
+    if (host === undefined) return;
+    const size = findBatchSize(config, name);
+    if (size === undefined) return;
     // A delegated step without an entry of its own has the login of its target.
-    if (host === undefined || size === undefined || (isDelegated(object) && member === undefined)) return;
+    if (isDelegated(object) && member === undefined) return;
     const circuit = circuits.getOrInsertComputed(name, () => ({
       configured: new Set(),
       changing: new Set(),

@@ -21,7 +21,8 @@ export function withRunWarnings(provider: Provider): Provider {
     const host = describeStoredHost(isNull(planned) ? request.prior : planned);
     const named = namedHosts.get(phrase) ?? new Set();
     if (named.size < maxNamedHosts) namedHosts.set(phrase, named.add(host));
-    const text = `${phrase} ${named.has(host) ? host : "further hosts"}${condition && `, ${condition}`}`;
+    const target = named.has(host) ? host : "further hosts";
+    const text = condition === "" ? `${phrase} ${target}` : `${phrase} ${target}, ${condition}`;
     const detail =
       decision.action === "replace"
         ? 'The resource runs by being replaced. It counts as "to destroy", but destroying it deletes nothing on the host.'

@@ -23,15 +23,24 @@ export function withUnavailableHostCheck(provider: Provider): Provider {
     return async ({ ssh, planned, unseen, changesHost }) => {
       if (!changesHost) return undefined;
       const host = getHostIdentity(ssh);
-      if (host === undefined) available.add(host);
-      else if (unseen || (isNull(planned) && unread.has(host))) unavailable.set(host, "down");
-      else if (!available.has(host) && (await provider.readFreeze?.(ssh!, true)))
-        unavailable.set(host, "frozen");
-      else available.add(host);
+      const isDown = unseen || (isNull(planned) && unread.has(host));
+      if (host === undefined) {
+        available.add(host);
+      } else if (isDown) {
+        unavailable.set(host, "down");
+      } else if (!available.has(host)) {
+        const freeze = await provider.readFreeze?.(ssh!, true);
+        if (freeze === undefined) available.add(host);
+        else unavailable.set(host, "frozen");
+      }
       const [first] = unavailable;
-      if (first === undefined || available.size === Number(available.has(first[0]))) return undefined;
+      if (first === undefined) return undefined;
+      const [firstHost, state] = first;
+      const changesOtherHosts = available.values().some((other) => other !== firstHost);
+      if (!changesOtherHosts) return undefined;
       return unavailableHostError(
-        ...first,
+        firstHost,
+        state,
         'To change only the other hosts, run "conn3x apply -engine=tofu" or "conn3x apply -engine=terraform".',
       );
     };
