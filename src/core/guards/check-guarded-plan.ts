@@ -60,7 +60,8 @@ export async function checkGuardedPlan(
   { decision, planned }: PlannedValuesAndAction,
   reported: readonly Diagnostic[],
 ): Promise<readonly GuardPlanResult[]> {
-  if (hasErrors(reported) || (decision.action === "none" && !wasSkipped(getFields(planned)))) return [];
+  if (hasErrors(reported)) return [];
+  if (decision.action === "none" && !wasSkipped(getFields(planned))) return [];
   if (kind.role === "action") return [planNetworkHandler(context, kind, request, planned) ?? nothingToReport];
   if (decision.action === "none") return [];
   const { prior, config } = request;
@@ -72,12 +73,8 @@ export async function checkGuardedPlan(
   const check = (ssh: Value | undefined, proposal: Proposal) =>
     checkProposal(context, kind, ssh, { ...proposal, hidesOutput, mayFollow: request.mayFollow === true });
   const checks: Promise<GuardPlanResult>[] = [];
-  if (
-    stored &&
-    !request.forgets &&
-    endsManagement(decision, planned) &&
-    !getKeepReason(kind, stored, data, planned)
-  ) {
+  const mayRemove = stored !== undefined && !request.forgets && endsManagement(decision, planned);
+  if (mayRemove && !getKeepReason(kind, stored, data, planned)) {
     const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
     const operate: Proposal["operate"] = (found) =>
       buildDeleteOperations(kind, {
@@ -187,10 +184,8 @@ async function checkOnHost(
   const isEditedLater = parseLaterEdits(object.later_edits).some(({ path }) =>
     change.paths.some((guarded) => isWithin(path, guarded)),
   );
-  const inspected =
-    operations === undefined || isEditedLater || isCheckoutUntrusted()
-      ? undefined
-      : await rehearseChange(step, change, operations);
+  const canRehearse = operations !== undefined && !isEditedLater && !isCheckoutUntrusted();
+  const inspected = canRehearse ? await rehearseChange(step, change, operations) : undefined;
   if (inspected === undefined) {
     if (isConfirmed) return nothingToReport;
     const text = `This step can change ${change.subject}, and the plan cannot determine the result.`;
@@ -198,24 +193,26 @@ async function checkOnHost(
   }
   const findings = listFindings(change, inspected).filter(({ type }) => !isConfirmed || type === "invalid");
   const invalid = findings.filter(({ type }) => type === "invalid");
-  const outcome = !isNetwork
-    ? "Unless an earlier step resolves this, the change is rolled back and the step fails."
-    : isConfirmed
-      ? "Unless another step resolves this, the apply fails and the file is restored."
-      : "No handler loads the file under a rollback, so it can make the host unreachable at the next start.";
+  const outcome = describeInvalidOutcome(isNetwork, isConfirmed);
   const errors = invalid
     .map((one) => invalidContentError(one, hidesOutput))
     .map((error) => markPersistent({ ...error, detail: `${error.detail}\n${outcome}` }));
-  if (errors.length > 0)
-    return { diagnostics: downgradePersistentErrors(errors, hasOthers || (isNetwork && !isConfirmed)) };
+  if (errors.length > 0) {
+    const isLoadedLater = isNetwork && !isConfirmed;
+    return { diagnostics: downgradePersistentErrors(errors, hasOthers || isLoadedLater) };
+  }
   // One lockout usually causes others, such as the loss of sudo for a user who no longer exists.
   const lockout = findings.find(({ type }) => type === "lockout");
-  return {
-    diagnostics: (lockout === undefined ? findings : [lockout]).map((one) =>
-      accessWarning(one, change, hidesOutput),
-    ),
-    ...(needsSshdRestart(inspected) && {
-      besides: { text: ["restarts sshd to test a new login"], removes: [] },
-    }),
-  };
+  const shown = lockout === undefined ? findings : [lockout];
+  const diagnostics = shown.map((one) => accessWarning(one, change, hidesOutput));
+  if (!needsSshdRestart(inspected)) return { diagnostics };
+  return { diagnostics, besides: { text: ["restarts sshd to test a new login"], removes: [] } };
+}
+
+/** Describes what the apply does with content that its program rejects. */
+function describeInvalidOutcome(isNetwork: boolean, isConfirmed: boolean): string {
+  if (!isNetwork)
+    return "Unless an earlier step resolves this, the change is rolled back and the step fails.";
+  if (isConfirmed) return "Unless another step resolves this, the apply fails and the file is restored.";
+  return "No handler loads the file under a rollback, so it can make the host unreachable at the next start.";
 }

@@ -79,15 +79,16 @@ export async function findGuardedChange(
   if (hasOwnPrediction(kind, object)) return undefined;
   const declared = listStepPaths(step, object, operations);
   const getLogin = () => getRunContext(context, session).login;
-  if (!declared.some((path) => mayBeGuarded(path, getLogin()) && !(isMount(kind) && path === "/etc/fstab")))
-    return undefined;
+  const isMountTable = (path: string) => isMount(kind) && path === "/etc/fstab";
+  if (!declared.some((path) => mayBeGuarded(path, getLogin()) && !isMountTable(path))) return undefined;
   // The login is known only once the session has connected, and the first step of a saved plan has not connected yet.
   if (getLogin() === undefined) await session.query(raw(":"), { purpose: "identify the login" });
   const login = getLogin();
   const known = await getGuardedPaths(context, session, login);
-  const active = candidates.filter(({ protects, hasValidator }) =>
-    isMount(kind) ? login !== undefined && protects === "login" : login !== undefined || hasValidator,
-  );
+  const active = candidates.filter(({ protects, hasValidator }) => {
+    if (isMount(kind)) return login !== undefined && protects === "login";
+    return login !== undefined || hasValidator;
+  });
   const touched = active
     .map((guard) => ({ guard, paths: known.get(guard)!.flatMap((path) => intersect(path, declared)) }))
     .filter(({ paths }) => paths.length > 0);
@@ -144,4 +145,7 @@ function listWrittenPaths(operation: Operation): readonly string[] {
 
 /** Returns the parts of a guarded path that lie within the declared paths. */
 const intersect = (guarded: string, declared: readonly string[]): readonly string[] =>
-  declared.flatMap((path) => (isWithin(guarded, path) ? [guarded] : isWithin(path, guarded) ? [path] : []));
+  declared.flatMap((path) => {
+    if (isWithin(guarded, path)) return [guarded];
+    return isWithin(path, guarded) ? [path] : [];
+  });

@@ -27,10 +27,11 @@ const classifyPath = memoizeByString(4096, (path) => ({
 }));
 
 /** Checks, without a query, whether a path can belong to a guarded object or contain one. */
-export const mayBeGuarded = (path: string, login: RunLogin | undefined): boolean =>
-  classifyPath(path).isCandidate ||
-  (login !== undefined &&
-    (posix.basename(path) === login.user || isWithin(conventionalHome(login.user), path)));
+export function mayBeGuarded(path: string, login: RunLogin | undefined): boolean {
+  if (classifyPath(path).isCandidate) return true;
+  if (login === undefined) return false;
+  return posix.basename(path) === login.user || isWithin(conventionalHome(login.user), path);
+}
 
 /**
  * Returns the paths of each guarded object. The host is queried once for each login user, until {@link forgetGuardedPaths}
@@ -51,8 +52,9 @@ export function getGuardedPaths(
 }
 
 /** Discards the paths of a host. Call it after a change that can move them, such as a new `Include` or home directory. */
-export const forgetGuardedPaths = ({ guardedPaths }: ProviderContext, session: ReadOnlySession): void =>
-  void guardedPaths.delete(getHostIdentity(session));
+export function forgetGuardedPaths({ guardedPaths }: ProviderContext, session: ReadOnlySession): void {
+  guardedPaths.delete(getHostIdentity(session));
+}
 
 async function discoverPaths(session: ReadOnlySession, login: RunLogin | undefined): Promise<GuardedPaths> {
   const query = buildSectionsScript(

@@ -2,7 +2,6 @@
  * @module States how the safeguards treat a step, from its kind's row in `safety-table.ts` and from its settings. A question
  * that every kind must answer is a column of that table. Kinds are named here only for their own settings and objects.
  */
-import { posix } from "node:path";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import {
@@ -15,6 +14,7 @@ import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value-representation.ts";
+import { normalizePath } from "./guarded-paths.ts";
 import { findSafety } from "./safety-table.ts";
 
 const isTypeOf = (...names: BuiltInKindName[]) => {
@@ -36,10 +36,10 @@ const isUser = isOneOf("user");
  * Checks whether the kind predicts lockouts itself, or is not declarative. Its steps are guarded only if they request a
  * new login. `authorized_key` predicts by user name, which does not identify the users of a file that `path` selects.
  */
-export const hasOwnPrediction = (kind: StepKind, object: PlainObject): boolean =>
-  isAuthorizedKey(kind)
-    ? typeof object.path !== "string"
-    : hasOwnRollback(kind) || findSafety(kind.type)?.lockout === "own";
+export function hasOwnPrediction(kind: StepKind, object: PlainObject): boolean {
+  if (isAuthorizedKey(kind)) return typeof object.path !== "string";
+  return hasOwnRollback(kind) || findSafety(kind.type)?.lockout === "own";
+}
 
 /** Checks whether the host rolls back the kind's changes unless a new login confirms them. */
 export const hasOwnRollback = (kind: StepKind): boolean =>
@@ -81,9 +81,7 @@ export const isRestorableObject = (kind: StepKind, object: Value): boolean =>
 /** Checks whether the path of an object belongs to the network or the firewall, or may do so because it is unknown. */
 export function isNetworkObject(object: Value): boolean {
   const path = readSetting(object, "path") ?? null;
-  return typeof path === "string"
-    ? isNetworkPath(posix.normalize(path).replace(/(?<=.)\/$/, ""))
-    : path !== null;
+  return typeof path === "string" ? isNetworkPath(normalizePath(path)) : path !== null;
 }
 
 /** Returns the network services that the path of an object, or one of some other paths, belongs to. */
@@ -136,10 +134,9 @@ export const hasCheckScript = (type: string, object: Value): boolean =>
 
 /** Checks whether applying a step deletes its object instead of creating it. */
 export function declaresAbsence(type: string, object: Value): boolean {
+  if (type === "conn3x_absent") return true;
   const state = readSetting(object, "state");
-  return (
-    type === "conn3x_absent" || ((state === "absent" || state === "purged") && !leavesHostUnchanged(type))
-  );
+  return (state === "absent" || state === "purged") && !leavesHostUnchanged(type);
 }
 
 /** Checks whether a resource type manages a user or a group of the host. */

@@ -1,6 +1,6 @@
 /** @module Confirms or rolls back a change that the host would otherwise roll back when its timer expires. */
 import { randomBytes } from "node:crypto";
-import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   confirmChange,
   type PendingChange,
@@ -11,6 +11,7 @@ import {
 import { HostError, type ReadOnlySession, type Session } from "../../host/ssh/index.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { InstanceFailure } from "../provider-context.ts";
+import { isLoginRefusal, lockoutError } from "./login-failure.ts";
 import { renewMatchingLogins, type WarningReporter } from "./reconnect-after-user-change.ts";
 
 /**
@@ -79,7 +80,7 @@ async function logInAndConfirm(
         ? undefined
         : new Error("the login succeeded only after the host's rollback timer had expired");
     } catch (error) {
-      if (!(error instanceof HostError) || ["closed", "fenced"].includes(error.code)) throw error;
+      if (!isLoginRefusal(error)) throw error;
       refusal = error;
     }
   }
@@ -123,7 +124,5 @@ export function lockoutFailure(
 ): InstanceFailure {
   const advice = refusal instanceof HostError && refusal.code === "algorithms" ? `\n${refusal.advice}` : "";
   const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal.message}${advice}\n${outcome}`;
-  return new InstanceFailure(
-    errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail),
-  );
+  return new InstanceFailure(lockoutError(detail));
 }

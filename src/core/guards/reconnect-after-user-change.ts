@@ -2,8 +2,9 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { HostError, type ReadOnlySession, type SshReloginControl } from "../../host/ssh/index.ts";
+import type { ReadOnlySession, SshReloginControl } from "../../host/ssh/index.ts";
 import type { ReconnectSshOperation } from "../../resources/framework/operation.ts";
+import { isLoginRefusal } from "./login-failure.ts";
 
 /** The callback that receives warnings, or undefined to discard them. */
 export type WarningReporter = DiagnosticCallback | undefined;
@@ -33,7 +34,7 @@ export async function renewMatchingLogins(
     try {
       await one.logInAgain();
     } catch (error) {
-      if (!(error instanceof HostError) || ["closed", "fenced"].includes(error.code)) throw error;
+      if (!isLoginRefusal(error)) throw error;
       const detail = `After this step, Conn3x can no longer log in to ${login.host}: ${error.message}\nThis run continues over its existing connection, but steps that need to run sudo again may fail. Unless a later step restores access, update the ssh settings before the next run.`;
       reportWarning?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
     }

@@ -43,11 +43,10 @@ export async function rehearseChange(
   const steps: Script[] = [];
   for (const one of operations) {
     if (one.do === "renew_logins" || (one.do === "script" && skipsScripts)) continue;
-    const step =
-      one.do === "put"
-        ? await buildWrite(one, isGuarded(one))
-        : one.do === "script" && runsScripts && one.script;
-    if (!step) return undefined;
+    let step: Script | undefined;
+    if (one.do === "put") step = await buildWrite(one, isGuarded(one));
+    else if (one.do === "script" && runsScripts) step = one.script;
+    if (step === undefined) return undefined;
     steps.push(step);
   }
   const { stdout } = await session.query(

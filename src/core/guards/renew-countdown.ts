@@ -16,12 +16,9 @@ export function renewCountdown(
   const renew = () =>
     getHousekeepingWriter(session).mutate(renewChange(change), { purpose: "hold up the rollback timer" });
   const stop = () => void clearInterval(timer);
-  const timer = setInterval(
-    () =>
-      schedule(renew)?.catch(
-        (error: unknown) => error instanceof HostError && error.code === "closed" && stop(),
-      ),
-    change.seconds * 250,
-  ).unref();
+  const stopIfClosed = (error: unknown): void => {
+    if (error instanceof HostError && error.code === "closed") stop();
+  };
+  const timer = setInterval(() => schedule(renew)?.catch(stopIfClosed), change.seconds * 250).unref();
   return stop;
 }

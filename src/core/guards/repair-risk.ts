@@ -27,10 +27,11 @@ const exists = ({ isMissing }: Repair) => !isMissing;
 /** The conditions under which a repair is free of its kind's risk. A kind without an entry always has its risk. */
 const safeRepairs: { readonly [name in BuiltInKindName]?: (repair: Repair) => boolean } = {
   // A package file that differs from the installed package may be the one that has changed.
-  package: ({ planned, isMissing, drift }) =>
-    isMissing || (drift("state") ?? drift("names")) !== undefined
-      ? planned.state !== "latest"
-      : (drift("pending_changes") ?? drift("matches_source")) === undefined,
+  package: ({ planned, isMissing, drift }) => {
+    const isInstallation = isMissing || drift("state") !== undefined || drift("names") !== undefined;
+    if (isInstallation) return planned.state !== "latest";
+    return drift("pending_changes") === undefined && drift("matches_source") === undefined;
+  },
   repository: ({ planned }) => !planned.key_url || isKnown(planned.key_checksum ?? planned.key_sha256),
   // A trigger makes pip resolve the requirements again instead of installing the recorded versions.
   python_environment: ({ keepsVersions, isTriggered }) => keepsVersions && !isTriggered,
@@ -38,18 +39,23 @@ const safeRepairs: { readonly [name in BuiltInKindName]?: (repair: Repair) => bo
   archive: hasChecksum,
   git: ({ planned, drift }) =>
     isKnown(planned.commit) && (planned.update === false || drift("upstream") === undefined),
-  release_directory: (repair) =>
-    exists(repair) ||
-    (String(repair.planned.build ?? "") === "" &&
-      (hasChecksum(repair) ||
-        /^[0-9a-f]{40,64}$/.test(String(repair.planned.ref ?? repair.planned.version)))),
+  release_directory: (repair) => {
+    if (exists(repair)) return true;
+    const { build, ref, version } = repair.planned;
+    const hasBuild = String(build ?? "") !== "";
+    if (hasBuild) return false;
+    const isCommit = /^[0-9a-f]{40,64}$/.test(String(ref ?? version));
+    return hasChecksum(repair) || isCommit;
+  },
   // A new key or CA invalidates whatever trusts the old one, whereas a renewal does not.
   certificate: ({ planned, isMissing, drift }) =>
     isMissing ? planned.is_ca !== true : drift("key_sha256") === undefined,
   // The image of a container is read as an ID if its tag has moved.
-  container: ({ planned, keepsVersions, drift }) =>
-    String(planned.image).includes("@sha256:") ||
-    (keepsVersions && !/^[0-9a-f]{12}$/.test(drift("image") ?? "")),
+  container: ({ planned, keepsVersions, drift }) => {
+    const hasDigest = String(planned.image).includes("@sha256:");
+    if (hasDigest) return true;
+    return keepsVersions && !/^[0-9a-f]{12}$/.test(drift("image") ?? "");
+  },
   compose: ({ keepsVersions }) => keepsVersions,
 };
 

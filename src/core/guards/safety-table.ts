@@ -130,8 +130,10 @@ const builtIn = new Map(
 );
 
 /** Returns the row of a resource type, or undefined if it is not a kind, such as `terraform_data`. */
-export const findSafety = (type: string) =>
-  builtIn.get(type) ??
-  (kinds.has(type)
-    ? nameColumns(kinds.get(type)!.role === "action" ? pluginActionRow : pluginRow)
-    : undefined);
+export function findSafety(type: string): ReturnType<typeof nameColumns> | undefined {
+  const safety = builtIn.get(type);
+  if (safety !== undefined) return safety;
+  const kind = kinds.get(type);
+  if (kind === undefined) return undefined;
+  return nameColumns(kind.role === "action" ? pluginActionRow : pluginRow);
+}

@@ -13,7 +13,8 @@ import type { NetworkLoad } from "./network-load.ts";
 async function runCheck({ session, progress }: HostChange, check: Script, problem: string): Promise<void> {
   const { status, stderr } = await session.run({ script: check.text, isBuiltIn: true, timeout: 60 });
   if (status === 0) return;
-  const [text, output] = [`${session.login.host}: ${problem}`, listCheckErrors(stderr.toString("utf8"))];
+  const text = `${session.login.host}: ${problem}`;
+  const output = listCheckErrors(stderr.toString("utf8"));
   throw new InstanceFailure(
     invalidContentError({ type: "invalid", text, output }, progress.hidesOutput === true),
   );

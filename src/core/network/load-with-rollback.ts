@@ -62,7 +62,7 @@ export const loadWithRollback = (
       ),
       prepare: parts?.prepare ?? raw(":"),
       restoreFiles: parts?.restoreFiles ?? raw(":"),
-      revert: scripts.flatMap((one) => (one.do === "script" && one.revert) || [])[0],
+      revert: scripts.filter((one) => one.do === "script").find(({ revert }) => revert !== undefined)?.revert,
     });
     const begun = await perform(writer, beginning, { accept: [0] });
     const watcher = watchChange(session, pending, types, load.newAddress);

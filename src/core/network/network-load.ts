@@ -5,6 +5,7 @@ import type { Kind } from "../../resources/framework/kind.ts";
 import { defaultRollbackTimeout, type NetworkService } from "../../resources/framework/network-services.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { getFields } from "../../values/nested-values.ts";
+import type { Path } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import { isNull } from "../../values/value.ts";
@@ -46,11 +47,11 @@ export function findNetworkLoad(
   changed: readonly NetworkService[] = [],
 ): NetworkLoad | undefined {
   const scripts = operations.filter((one) => one.do === "script" || one.do === "command");
-  const services = [
-    ...new Set(scripts.flatMap((one) => [...changed, ...((one.do === "script" && one.loads) || [])])),
-  ];
-  const rollback = services.length > 0 && getRollbackSettings(session, settings);
-  return rollback ? { services, ...rollback } : undefined;
+  const listLoaded = (one: Operation) => (one.do === "script" ? (one.loads ?? []) : []);
+  const services = [...new Set(scripts.flatMap((one) => [...changed, ...listLoaded(one)]))];
+  if (services.length === 0) return undefined;
+  const rollback = getRollbackSettings(session, settings);
+  return rollback && { services, ...rollback };
 }
 
 /** Returns the error for a handler that the host cannot repeat. */
@@ -66,9 +67,9 @@ export function checkRepeatable(
   kind: Kind,
   { config, sensitivePaths = [] }: Pick<ApplyRequest, "config" | "sensitivePaths">,
 ): Diagnostic | undefined {
-  const own = sensitivePaths.filter(
-    ([step]) => !(step && "attribute" in step && step.attribute in kind.schema.blocks),
-  );
+  const isInBlock = ([step]: Path): boolean =>
+    step !== undefined && "attribute" in step && step.attribute in kind.schema.blocks;
+  const own = sensitivePaths.filter((path) => !isInBlock(path));
   const hasSecrets =
     hasUndeclaredSecrets(kind.schema, { sensitivePaths: own }) ||
     writeOnlySettings(kind.schema).some(({ name }) => !isNull(getFields(config)?.get(name) ?? config));

@@ -18,9 +18,11 @@ export function planNetworkHandler(
   request: PlanRequest,
   planned: Value,
 ): Pick<PlanCheckResult, "diagnostics" | "besides"> | undefined {
-  const handler = isNull(planned) ? undefined : recordHandler(context, kind, { ...request, planned });
-  const rollback = handler?.loadsNetwork && getRollbackSettings(handler.session, plainObject(planned));
-  if (!rollback) return undefined;
+  if (isNull(planned)) return undefined;
+  const handler = recordHandler(context, kind, { ...request, planned });
+  if (!handler?.loadsNetwork) return undefined;
+  const rollback = getRollbackSettings(handler.session, plainObject(planned));
+  if (rollback === undefined) return undefined;
   if (wasSkipped(getFields(planned))) {
     const text =
       "This handler is disabled, so no login tests the changed network or firewall files that notify it.";
@@ -34,9 +36,7 @@ export function planNetworkHandler(
   if (error) return { diagnostics: [error] };
   const hasHostId = getFields(getSshBlock(planned)!)?.get("host_id")?.data;
   const advice = hasHostId ? "" : ". Without a host_id, the edit of hosts then runs its handlers again";
-  const text = [
-    "tests a new login, without which the host rolls the change back",
-    ...(rollback.newAddress ? [`moves the host to new_address${advice}`] : []),
-  ];
+  const text = ["tests a new login, without which the host rolls the change back"];
+  if (rollback.newAddress) text.push(`moves the host to new_address${advice}`);
   return { diagnostics: [], besides: { text, removes: [] } };
 }

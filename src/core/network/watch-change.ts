@@ -7,7 +7,8 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { awaitAction, getSettleSeconds, type NetworkAction } from "../../host/shell/network-change.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 import { confirmChange, expireChange, type PendingChange } from "../../host/shell/unconfirmed-change.ts";
-import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import { isLoginRefusal, lockoutError } from "../guards/login-failure.ts";
 import { InstanceFailure } from "../provider-context.ts";
 
 /** The time that a rollback may take on the host. */
@@ -34,7 +35,7 @@ export function watchChange(
     const isTarget = movedAddress === (newAddress ?? oldAddress);
     for (; !isOver(); await sleep(pauseMs)) {
       const attempt = access.logInAgain(body, { movedAddress }).catch((error: unknown) => {
-        if (!(error instanceof HostError) || ["closed", "fenced"].includes(error.code)) throw error;
+        if (!isLoginRefusal(error)) throw error;
         if (isTarget) refusal = error.message;
       });
       // The change can cut the connection after the login.
@@ -56,9 +57,7 @@ export function watchChange(
       ? `${move} For a slow network, raise "rollback_timeout".`
       : "Check that the rules accept new SSH connections from this machine or its jump host.";
     const detail = `${login.host}: no new login succeeded within ${pending.seconds} s of the change to its ${types.join(" and ")}: ${refusal}\n${advice}`;
-    return new InstanceFailure(
-      errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail),
-    );
+    return new InstanceFailure(lockoutError(detail));
   }
 
   return {
@@ -70,7 +69,9 @@ export function watchChange(
       await sleep(getSettleSeconds(types) * 1000 + 400);
       const polls = [poll(awaitAction(pending, false), newAddress ?? oldAddress, isOver)];
       if (newAddress !== undefined) polls.push(poll(awaitAction(pending, true), oldAddress, isOver));
-      const isFound = await Promise.race(polls).finally(() => (hasEnded = true));
+      const isFound = await Promise.race(polls).finally(() => {
+        hasEnded = true;
+      });
       if (isFound) return;
       if (Date.now() > expiry) throw lockout();
       const detail = `${login.host}: the action did not end within ${limitSeconds} s, or no new login succeeded. To allow more time, set "timeout" in the action.`;
@@ -78,8 +79,12 @@ export function watchChange(
     },
     async confirm(): Promise<void> {
       expiry = Date.now() + pending.seconds * 1000;
-      if (!(await poll(confirmChange(pending), newAddress ?? oldAddress, () => Date.now() > expiry)))
-        throw lockout();
+      const isConfirmed = await poll(
+        confirmChange(pending),
+        newAddress ?? oldAddress,
+        () => Date.now() > expiry,
+      );
+      if (!isConfirmed) throw lockout();
     },
     /** Ends the countdown if the host is reachable, and returns whether the host has come back at its old address. */
     async rollBack(): Promise<boolean> {
