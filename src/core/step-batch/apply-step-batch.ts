@@ -59,8 +59,10 @@ async function prepareBatch(steps: readonly DecodedStep[]): Promise<StepStrategy
   if (members.length === 0) return undefined;
   const changing = members.filter(({ operations }) => operations.length > 0);
   const merged = mergeOperations(changing);
-  if (merged ? changing.length === 1 : !changing.every(({ operations }) => operations.every(fitsPipeline)))
-    return undefined;
+  const canBatch = merged
+    ? changing.length > 1
+    : changing.every(({ operations }) => operations.every(fitsPipeline));
+  if (!canBatch) return undefined;
   return {
     steps: members.map(({ work, found }) => ({ ...work, found })),
     apply: (report) =>

@@ -30,13 +30,16 @@ export function createBatchQueue<T extends { readonly session: ReadOnlySession }
     await nextTurn();
     for (let size = maxBatchSize; waiting.length > 0;) {
       const changes = waiting.slice(0, size).map(({ change }) => change);
-      const outcomes: BatchOutcomes<R> =
-        changes.length < 2
-          ? []
-          : await applyBatch(changes).catch((reason) => changes.map(() => ({ status: "rejected", reason })));
+      let outcomes: BatchOutcomes<R> = [];
+      const isBatch = changes.length >= 2;
+      if (isBatch)
+        outcomes = await applyBatch(changes).catch((reason) =>
+          changes.map(() => ({ status: "rejected", reason })),
+        );
+      const count = Math.max(outcomes.length, 1);
       // Reading the changes that a batch then declines is wasted work.
-      if (changes.length >= 2) size = Math.min(maxBatchSize, 4 * (outcomes.length || 1));
-      const taken = waiting.splice(0, outcomes.length || 1);
+      if (isBatch) size = Math.min(maxBatchSize, 4 * count);
+      const taken = waiting.splice(0, count);
       for (const [i, outcome] of outcomes.entries()) if (outcome) taken[i]!.resolve(outcome);
       for (const [i, entry] of taken.entries())
         if (!outcomes[i]) entry.resolve(await settle(entry.applyAlone()));

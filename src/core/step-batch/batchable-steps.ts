@@ -72,11 +72,15 @@ export function selectCandidates(
   requests: readonly ApplyRequest[],
 ): readonly DecodedStep[] {
   const steps: DecodedStep[] = [];
-  const getScope = (one: DecodedStep) => getSavingScope(one, one.desired, one.request.planned);
+  let batchScope: string | undefined;
   for (const request of requests) {
     const work = toCandidate(context, request);
-    if (work === undefined || work.session !== (steps[0] ?? work).session) break;
-    if (getScope(work) === undefined || getScope(work) !== getScope(steps[0] ?? work)) break;
+    if (work === undefined) break;
+    const [first = work] = steps;
+    if (work.session !== first.session) break;
+    const scope = getSavingScope(work, work.desired, work.request.planned);
+    batchScope ??= scope;
+    if (scope === undefined || scope !== batchScope) break;
     steps.push(work);
   }
   return steps;
@@ -95,8 +99,10 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   const isTransaction = kind.execution!.batch!.merge !== undefined;
   if (isTransaction && hasUndeclaredSecrets(kind.schema, request)) return undefined;
   // A step that moves to another object must roll back the new one if it cannot remove the old one.
-  const [oldId, newId] = [request.prior, request.planned].map((one) => getFields(one)?.get("id")?.data);
-  if (isTransaction && oldId && oldId !== newId && !hasOwnRollback(kind)) return undefined;
+  const oldId = getFields(request.prior)?.get("id")?.data;
+  const newId = getFields(request.planned)?.get("id")?.data;
+  const changesId = Boolean(oldId) && oldId !== newId;
+  if (isTransaction && changesId && !hasOwnRollback(kind)) return undefined;
   try {
     const step = decodeStep(context, kind, request);
     if (listOverwrittenStores(step, request.planned).length > 0) return undefined;
@@ -123,7 +129,8 @@ export async function decideMembers(candidates: readonly DecodedStep[]): Promise
   for (const [i, work] of steps.entries()) {
     // Only a step that is applied alone recovers from the unconfirmed change of a killed run.
     const { begun } = work.plannedData;
-    if (isGuardedAt[i] ? mayRollBack || begun : begun && hasOwnRollback(work.kind)) break;
+    if (isGuardedAt[i] && (mayRollBack || begun)) break;
+    if (begun && hasOwnRollback(work.kind)) break;
     // If determining the operations fails, the step is applied alone later and reports the error then.
     const member = await decideMember(work, changing).catch(() => undefined);
     if (member === undefined) break;
@@ -153,11 +160,13 @@ async function decideMember(
   const { paths, exposure } = work.pathCheck;
   // An earlier step that writes the same file may also give it another mode.
   if (exposure && getFacts(found) !== getFacts(work.found)) return undefined;
+  if (findRefusal(paths) !== undefined) return undefined;
   // An earlier step of the batch may open up a path, and only guarded operations would notice that.
-  if (findRefusal(paths) !== undefined || (earlier.length > 0 && !paths.every(isGuarded))) return undefined;
+  if (earlier.length > 0 && !paths.every(isGuarded)) return undefined;
   const decided = await decideOperations(work, found, paths);
   const fitted = await fitIntoBatch(work, decided.desired, decided.operations, earlier);
-  if (fitted === undefined || (fitted.operations.length === 0 && found.state !== "present")) return undefined;
+  if (fitted === undefined) return undefined;
+  if (fitted.operations.length === 0 && found.state !== "present") return undefined;
   return { ...step, ...decided, ...fitted, work };
 }
 
@@ -170,19 +179,22 @@ export async function fitIntoBatch(
 ): Promise<Pick<BatchMember, "operations" | "guarded"> | undefined> {
   const guarded = await findChangeToProtect(work, object, decided);
   // The test of a guarded change includes a new login.
-  const needed = decided.filter(
-    (one) => !(one.do === "renew_logins" && (guarded || affectsNoLogin(work, one.user))),
-  );
+  const needed = decided.filter((one) => {
+    if (one.do !== "renew_logins") return true;
+    return guarded === undefined && !affectsNoLogin(work, one.user);
+  });
   // A rollback must undo the whole batch, so guarded changes share a batch only with each other. A slow script may
   // change more than the saved files, such as a home directory.
   const isUndone = (one: Operation) => one.do === "put" || (one.do === "script" && !one.dedicatedChannel);
   if (guarded && !(isFullySaved(guarded) && needed.every(isUndone))) return undefined;
-  if (needed.length > 0 && earlier.some((other) => !other.guarded !== !guarded)) return undefined;
+  const differsInProtection = (other: BatchMember) => Boolean(other.guarded) !== Boolean(guarded);
+  if (needed.length > 0 && earlier.some(differsInProtection)) return undefined;
   // A transaction would apply the later steps before it reports the refusal.
   if (needed.some((one) => one.do === "refuse")) return undefined;
   const canMerge = work.kind.execution!.batch!.merge !== undefined;
-  const operations = (await prepareForPipeline(needed)) ?? (canMerge ? needed : undefined);
-  return operations && { operations, guarded };
+  const operations = await prepareForPipeline(needed);
+  if (operations !== undefined) return { operations, guarded };
+  return canMerge ? { operations: needed, guarded } : undefined;
 }
 
 const affectsNoLogin = ({ session }: GuardedStep, user: string | undefined): boolean =>

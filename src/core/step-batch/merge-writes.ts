@@ -51,7 +51,8 @@ const changesOnlyContent = (first: PutOperation | undefined, later: PutOperation
  */
 async function mergeWrites(members: MergedFileWrite["members"]): Promise<MergedFileWrite | undefined> {
   if (members.length === 1) return undefined;
-  const [first, last] = [members[0], members.at(-1)!];
+  const first = members[0];
+  const last = members.at(-1)!;
   const isPreserved = async (member: BatchedStep): Promise<boolean> => {
     const found = predictInBatch(member.work.kind, member, [last]);
     return found !== undefined && (await decideOperations(member.work, found)).operations.length === 0;

@@ -29,8 +29,11 @@ export async function removeInBatch(removal: Removal): Promise<RemovalResult> {
   const { kind, prior, request } = removal;
   const { merge, mergesRemovals } = kind.execution?.batch ?? {};
   // Whether a successor must be added depends on the earlier removals.
-  const hasSuccessors = kind.removal?.findSuccessors && decodePlanned(request.plannedPrivate).shown?.length;
-  const isAlone = hasSuccessors || kind.program !== undefined || (merge && !mergesRemovals);
+  const hasSuccessors =
+    kind.removal?.findSuccessors !== undefined &&
+    Boolean(decodePlanned(request.plannedPrivate).shown?.length);
+  const mergesOnlyWrites = merge !== undefined && !mergesRemovals;
+  const isAlone = hasSuccessors || kind.program !== undefined || mergesOnlyWrites;
   const key = isAlone ? undefined : await findQueueKey(removal, prior, request.prior);
   return enqueue(key, removal, () => removeAlone(removal));
 }
@@ -43,7 +46,8 @@ async function removeAsBatch(removals: readonly Removal[]): Promise<BatchOutcome
   const operations = merged ?? changing.flatMap((member) => member.operations);
   const performing = changing.length === 0 ? undefined : performMerged(changing, operations);
   const performed = await settle(Promise.resolve(performing));
-  const { failure, failed, responses = [] } = (performed.status === "fulfilled" && performed.value) || {};
+  const result = performed.status === "fulfilled" ? performed.value : undefined;
+  const { failure, failed, responses = [] } = result ?? {};
   return Promise.all(
     members.map((member) => {
       if (member === undefined) return settle(Promise.resolve([]));
@@ -65,16 +69,18 @@ async function decideMembers(removals: readonly Removal[]): Promise<readonly (Me
   const changing: Member[] = [];
   for (const [i, work] of removals.entries()) {
     if (work.context.stopping.aborted) break;
-    const [read, { kind, prior }] = [reads[i], work];
+    const read = reads[i];
+    const { kind, prior } = work;
     if (read === undefined) {
       members.push(undefined);
       continue;
     }
     const step = toBatchStep(work, prior, read.found);
     const found = predictInBatch(kind, step, changing);
-    const fitted =
-      found && (await fitIntoBatch(work, prior, await decideRemoval(work, { ...read, found }), changing));
-    if (found === undefined || fitted === undefined) break;
+    if (found === undefined) break;
+    const operations = await decideRemoval(work, { ...read, found });
+    const fitted = await fitIntoBatch(work, prior, operations, changing);
+    if (fitted === undefined) break;
     const isSeparate = !fitted.guarded && !kind.execution!.batch!.merge;
     const member = { ...step, ...fitted, ...beginRemoval(work, fitted.operations, isSeparate), found, work };
     members.push(member);

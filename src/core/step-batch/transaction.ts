@@ -91,11 +91,13 @@ async function finishMember(
 ): Promise<Parameters<OutcomeReporter>[0]> {
   const hasChanges = operations.length > 0;
   // After a failed rollback, the host's timer may still revert every guarded step.
-  if (unexplained && hasChanges && (guarded || !hasFailed))
-    return { status: "rejected", reason: unexplained };
+  const sharesFailure = hasChanges && (guarded !== undefined || !hasFailed);
+  if (unexplained && sharesFailure) return { status: "rejected", reason: unexplained };
   if (value) return hasChanges || !hasFailed ? { status: "fulfilled", value } : undefined;
+  const isStopping = hasFailed || work.context.stopping.aborted;
   // A step that the transaction has partly applied cannot be reported as not started.
-  if ((hasFailed || work.context.stopping.aborted) && !(hasChanges && isStarted)) return undefined;
+  const isPartlyApplied = hasChanges && isStarted;
+  if (isStopping && !isPartlyApplied) return undefined;
   const retry = readBeforeApply(work).then((found) => converge(work, found));
   return settle(retry.catch((error) => deferStart(work, error)));
 }
