@@ -15,8 +15,9 @@ import { hasSavedFiles, listGroup } from "./restoring-handlers.ts";
 /** Checks whether all handlers of a group are known not to set `restore_on_failure`. */
 export const restoresByDefault = (group: readonly RestoringHandler[]): boolean =>
   group.every(({ declared }) => {
-    const object = declared && (isNull(declared.planned) ? declared.prior : declared.planned);
-    return object && getFields(object)!.get("restore_on_failure")?.data !== true;
+    if (declared === undefined) return false;
+    const object = isNull(declared.planned) ? declared.prior : declared.planned;
+    return getFields(object)!.get("restore_on_failure")?.data !== true;
   });
 
 /** Returns a change of this run that the old files of a handler may not suit. */
@@ -34,12 +35,11 @@ export function hasNothingToRestore(context: ProviderContext, handler: Restoring
 }
 
 /** Checks whether a step saves its files in this run. That is needless once a lasting change has ruled out their restore. */
-export const mustSaveFiles = ({ context, session, kind }: StepScope, object: Value): boolean =>
-  savesFiles(kind, object) &&
-  !(
-    context.restores.lastingChanges.has(getHostIdentity(session)) &&
-    listStores(object).every((store) =>
-      hasNothingToRestore(context, context.restores.getHandler(session, store)),
-    ) &&
-    !isNetworkObject(object)
-  );
+export function mustSaveFiles({ context, session, kind }: StepScope, object: Value): boolean {
+  if (!savesFiles(kind, object)) return false;
+  const followsLastingChange = context.restores.lastingChanges.has(getHostIdentity(session));
+  if (!followsLastingChange) return true;
+  const mayRestore = (store: string) =>
+    !hasNothingToRestore(context, context.restores.getHandler(session, store));
+  return listStores(object).some(mayRestore) || isNetworkObject(object);
+}

@@ -12,6 +12,7 @@ import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { lockoutError } from "../guards/login-failure.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
@@ -58,14 +59,11 @@ export async function isReverted(
   const now = new Set(listChanges(planned));
   if (markers.some(({ state, to }) => state === "restored" && now.has(to)))
     throw new InstanceFailure(handler.stopHolding ? expiredError(session) : unappliedError(session));
-  const before = lastRun && new Set(listChanges(lastRun));
-  return (
-    before?.size === now.size &&
-    [...now].every((revision) => before.has(revision)) &&
-    markers.length > 0 &&
-    markers.every(({ state }) => state !== "saved") &&
-    !hasFlag(output, store, "started")
-  );
+  if (lastRun === undefined) return false;
+  const before = new Set(listChanges(lastRun));
+  const hasSameTriggers = before.size === now.size && now.isSubsetOf(before);
+  const isRestored = markers.length > 0 && markers.every(({ state }) => state !== "saved");
+  return hasSameTriggers && isRestored && !hasFlag(output, store, "started");
 }
 
 async function discard(
@@ -117,10 +115,10 @@ export async function finishHandler(
 const findSuccessor = (context: ProviderContext, handler: RestoringHandler): RestoringHandler | undefined =>
   listGroup(context, handler)
     .slice(1)
-    .find(
-      ({ declared, progress }) =>
-        !progress.outcome && typeof (declared && getOwnerRevision(declared.planned)) !== "string",
-    );
+    .find(({ declared, progress }) => {
+      if (progress.outcome) return false;
+      return declared === undefined || typeof getOwnerRevision(declared.planned) !== "string";
+    });
 
 /**
  * Finishes a handler that is deleted without a final run, is renamed or stops restoring files. The host is contacted
@@ -131,21 +129,28 @@ export async function abandonHandler(
   request: ApplyRequest,
   note: DiagnosticCallback,
 ): Promise<void> {
-  const { planned, plannedPrivate, decision, lastRun: stored = request.prior } = request;
+  const stored = request.lastRun ?? request.prior;
   const name = getRestoreName(stored);
-  // A deletion may be part of a replacement, whose creation needs the files.
-  const isContinued = !isNull(planned)
-    ? getRestoreName(planned) === name
-    : context.engine === "embedded"
-      ? decision?.action !== "delete"
-      : decodePlanned(plannedPrivate).creating === name;
-  const session = name && !isContinued && findSession(context, request.login ?? getSshBlock(stored));
-  if (!session) return;
+  if (!name || keepsRestoreName(context, request, name)) return;
+  const session = findSession(context, request.login ?? getSshBlock(stored));
+  if (session === undefined) return;
   const handler = context.restores.getHandler(session, getStoreName(name));
   handler.lastRun ??= stored;
   handler.progress.outcome = "finished";
   if (hasSavedFiles(context, handler))
     await discard(context, handler, note).catch((error) => note(leftoverWarning(error)));
+}
+
+/** Checks whether a handler still has the given restore name after a change. */
+function keepsRestoreName(
+  { engine }: ProviderContext,
+  { planned, plannedPrivate, decision }: ApplyRequest,
+  name: string,
+): boolean {
+  if (!isNull(planned)) return getRestoreName(planned) === name;
+  // A deletion may be part of a replacement, whose creation needs the files.
+  if (engine === "embedded") return decision?.action !== "delete";
+  return decodePlanned(plannedPrivate).creating === name;
 }
 
 /**
@@ -156,11 +161,9 @@ export async function discardOrphanedFiles(
   context: ProviderContext,
   { type, prior, login }: ApplyRequest,
 ): Promise<readonly Diagnostic[]> {
-  const session =
-    context.engine === "embedded" &&
-    listStores(prior).length > 0 &&
-    findSession(context, login ?? getSshBlock(prior));
-  if (!session || context.machines.hasFailed(session)) return [];
+  if (context.engine !== "embedded" || listStores(prior).length === 0) return [];
+  const session = findSession(context, login ?? getSshBlock(prior));
+  if (session === undefined || context.machines.hasFailed(session)) return [];
   const stores = listStores(prior).filter((store) => {
     const handler = context.restores.getHandler(session, store);
     return !handler.declared && !handler.lastRun && hasSavedFiles(context, handler);
@@ -206,8 +209,6 @@ const unappliedError = ({ login }: ReadOnlySession) =>
   );
 
 const expiredError = ({ login }: ReadOnlySession) =>
-  errorDiagnostic(
-    "login-lockout",
-    "Change would lock Conn3x out of the host",
+  lockoutError(
     `${login.host}: Conn3x lost contact with the host after a change to its network or firewall files, for example because a reboot loaded them. The host is back, and has restored the files, so the handler did not run. Fix or revert the change, then apply again. For a slow boot, raise "rollback_timeout".`,
   );

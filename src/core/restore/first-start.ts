@@ -23,18 +23,20 @@ export async function isFirstStart(context: ProviderContext, handler: RestoringH
   const key = action.service?.serviceKey ?? "";
   if (started?.has(key) || deferred?.has(key)) return true;
   const running = action.kind.finalRun?.(toConfigRequest(action.kind, action.settings))?.check;
+  if (!running) return false;
   // The action, or the files of an earlier run, may have stopped the service.
-  if (!running || handler.progress.outcome || !group.some(({ progress }) => progress.saving === "first"))
-    return false;
+  const mayHaveStopped =
+    handler.progress.outcome !== undefined || !group.some(({ progress }) => progress.saving === "first");
+  if (mayHaveStopped) return false;
   const found = await context.facts.read(handler.session, running.kind, running.object, "verify");
   return running.evaluate(found).length > 0;
 }
 
 /** An external engine drops a pending handler from the state, so an earlier restore is then the only evidence. */
-export const hasRunBefore = (context: ProviderContext, handler: RestoringHandler): boolean =>
-  handler.lastRun === undefined
-    ? context.engine !== "embedded" && wasRestored(context, handler)
-    : !isSkipped(handler.lastRun);
+export function hasRunBefore(context: ProviderContext, handler: RestoringHandler): boolean {
+  if (handler.lastRun !== undefined) return !isSkipped(handler.lastRun);
+  return context.engine !== "embedded" && wasRestored(context, handler);
+}
 
 /** The restore of new steps for an unknown handler says nothing about its service. */
 const wasRestored = (context: ProviderContext, handler: RestoringHandler): boolean =>

@@ -46,17 +46,13 @@ export function prepareNextHandler(
   const remaining = context.plannedChanges
     .on(host)
     .changes.recordApplied(getChangeKey(request.type, object.id));
-  const [store] = action === "apply" && remaining === 1 ? listStores(request.planned) : [];
-  const handler = store === undefined ? undefined : context.restores.getHandler(session, store);
-  const found = handler && findAction(handler);
-  if (
-    !handler?.progress.saving ||
-    handler.prepared ||
-    !found ||
-    found.object !== handler.declared?.planned ||
-    handler.stopHolding
-  )
-    return;
+  if (action !== "apply" || remaining !== 1) return;
+  const [store] = listStores(request.planned);
+  if (store === undefined) return;
+  const handler = context.restores.getHandler(session, store);
+  if (!handler.progress.saving || handler.prepared || handler.stopHolding) return;
+  const found = findAction(handler);
+  if (found === undefined || found.object !== handler.declared?.planned) return;
   const { kind, settings } = found;
   const run = kind.run({ ...toObjectRequest(kind, settings), started: undefined, restoresFiles: true });
   const checks = kind.listChecks?.(settings, "check") ?? [];
@@ -91,16 +87,13 @@ export async function createHandlerRestore(
   return {
     isEnabled: handler !== undefined,
     /** Checks whether the next handler must wait for the result, because a restore could change its files or its service. */
-    affectsOthers: (): boolean =>
-      handler !== undefined &&
-      context.restores
-        .listHandlers(session)
-        .some(
-          (one) =>
-            one !== handler &&
-            (listAffected().includes(one) ||
-              [...one.progress.savedSteps].some((step) => handler.progress.savedSteps.has(step))),
-        ),
+    affectsOthers(): boolean {
+      if (handler === undefined) return false;
+      const sharesStep = (other: RestoringHandler) =>
+        !other.progress.savedSteps.isDisjointFrom(handler.progress.savedSteps);
+      const isAffected = (other: RestoringHandler) => listAffected().includes(other) || sharesStep(other);
+      return context.restores.listHandlers(session).some((one) => one !== handler && isAffected(one));
+    },
     /** Repeats the removals of files that an earlier restore has undone. */
     async deleteReturnedFiles(): Promise<void> {
       if (handler) await deleteReturnedFiles(context, listAffected(), progress.note);
@@ -112,7 +105,8 @@ export async function createHandlerRestore(
       const { channels, changeCount } = handler?.prepared ?? {};
       if (handler) handler.prepared = undefined;
       if (changeCount === context.writes.changeCount(getHostIdentity(session))) return channels;
-      return void channels?.close();
+      channels?.close();
+      return undefined;
     },
     limitTime: (operations: readonly Operation[]) => (handler ? withTimeLimit(operations) : operations),
     /**
@@ -158,15 +152,14 @@ ${first.script}`;
       (writer: HostWriter): Promise<T> =>
         run(writer).catch(async (error: unknown) => {
           const failure = toDiagnostic(error);
-          const lasting = !handler && record?.progress.hasUnsavedFiles && findLastingChange(context, record);
-          if (lasting) throw new InstanceFailure(appendDetail(failure, describeDeclined(lasting)));
-          // An interrupt has not found a fault, so the handler counts as unfinished.
-          if (
-            handler === undefined ||
-            handler.progress.outcome === "restored" ||
-            failure.code === "run-interrupted"
-          )
+          if (handler === undefined) {
+            const lasting = record?.progress.hasUnsavedFiles ? findLastingChange(context, record) : undefined;
+            if (lasting) throw new InstanceFailure(appendDetail(failure, describeDeclined(lasting)));
             throw error;
+          }
+          if (handler.progress.outcome === "restored") throw error;
+          // An interrupt has not found a fault, so the handler counts as unfinished.
+          if (failure.code === "run-interrupted") throw error;
           const recover = isFirst ? keepFirstFiles : restoreAfterFailure;
           throw new InstanceFailure(appendDetail(failure, await recover(context, handler, failure)));
         }),

@@ -34,8 +34,10 @@ const perform = ({ session }: RestoringHandler, operations: readonly Operation[]
 export async function runChecks(group: readonly RestoringHandler[], isPrivate = false): Promise<CheckResult> {
   const seen: unknown[] = [];
   for (const handler of group) {
-    const action = (handler === group[0] || handler.progress.saving) && findAction(handler);
-    if (!action || seen.some((check) => isDeepStrictEqual(check, action.settings.check))) continue;
+    if (handler !== group[0] && !handler.progress.saving) continue;
+    const action = findAction(handler);
+    if (action === undefined) continue;
+    if (seen.some((check) => isDeepStrictEqual(check, action.settings.check))) continue;
     const checks = action.kind.listChecks?.(action.settings, "check") ?? [];
     if (checks.length > 0) seen.push(action.settings.check);
     const failure = await perform(group[0]!, checks, isPrivate || action.hidesOutput).then(
@@ -69,17 +71,18 @@ export async function recoverService(
     perform(handler, operations, hides || isPrivate || action.hidesOutput);
   const request = { ...toObjectRequest(kind, settings), started: undefined, restoresFiles: true, isRestart };
   try {
-    const obstacle = hasTimedOut && parseSkipReason((await run(kind.checkBusy?.(request) ?? [])).at(-1));
-    if (obstacle)
-      return {
-        text: `The action was not repeated, because ${obstacle}. It may be recovering its data, so Conn3x did not stop it. Before the next apply restarts it, wait until it has started, or stop it yourself.`,
-      };
+    if (hasTimedOut) {
+      const responses = await run(kind.checkBusy?.(request) ?? []);
+      const obstacle = parseSkipReason(responses.at(-1));
+      if (obstacle)
+        return {
+          text: `The action was not repeated, because ${obstacle}. It may be recovering its data, so Conn3x did not stop it. Before the next apply restarts it, wait until it has started, or stop it yourself.`,
+        };
+    }
     await run(withTimeLimit(kind.run(request)));
     const restored = findRestoredVerification(handler, action);
-    const verifying = run(
-      kind.listChecks?.(restored ?? settings, "verify") ?? [],
-      (restored ?? settings) !== settings,
-    );
+    const verified = restored ?? settings;
+    const verifying = run(kind.listChecks?.(verified, "verify") ?? [], verified !== settings);
     const doubt = await verifying.then(
       () => undefined,
       (error) => (restored ? Promise.reject(error) : toDiagnostic(error)),
@@ -107,7 +110,8 @@ function findRestoredVerification(
   { object, settings }: HandlerAction,
 ): PlainObject | undefined {
   if (lastRun === undefined || isSkipped(lastRun)) return undefined;
-  const [before, now] = [plainObject(lastRun), plainObject(object)];
+  const before = plainObject(lastRun);
+  const now = plainObject(object);
   if (isDeepStrictEqual(before.verify, now.verify)) return settings;
   // If the blocks need a write-only setting, their stored version lacks it and would fail.
   return isDeepStrictEqual(settings.verify, now.verify) ? before : undefined;

@@ -23,10 +23,13 @@ const readRestoredBy = (object: Value): readonly string[] | undefined => {
 /** Returns the names in `restored_by` that apply to an object, or undefined if it notifies no handler that restores its files. */
 export function listRestoringHandlers(object: Value): readonly string[] | undefined {
   const all = readRestoredBy(object);
-  const names = all?.filter(
-    (name) => name !== remoteHandlerName && (!name.endsWith(networkOnlySuffix) || isNetworkObject(object)),
-  );
-  return names?.length === 0 && all!.length > 0 ? undefined : names;
+  if (all === undefined) return undefined;
+  const names = all.filter((name) => {
+    if (name === remoteHandlerName) return false;
+    return !name.endsWith(networkOnlySuffix) || isNetworkObject(object);
+  });
+  const areAllExcluded = names.length === 0 && all.length > 0;
+  return areAllExcluded ? undefined : names;
 }
 
 /** Checks whether a step notifies a handler on another host that has not opted out of the rollback (rule C27). */
@@ -74,7 +77,8 @@ export function findRestoredMarker(
 ): RestoreMarker | undefined {
   const markers = context.machines.getRestoreMarkers(session);
   if (markers.length === 0) return undefined;
-  const [name, stores] = [getMarkerName(kind.type, getFields(object)?.get("id")?.data), listStores(object)];
+  const name = getMarkerName(kind.type, getFields(object)?.get("id")?.data);
+  const stores = listStores(object);
   return markers.find(
     ({ state, step, store }) => state === "restored" && step === name && stores.includes(store),
   );
@@ -92,11 +96,10 @@ export function listRemovalMarkers(
   const id = getFields(object)?.get("id")?.data;
   const isPath = ownsFiles(kind) && String(id).startsWith("/");
   return context.machines.getRestoreMarkers(session).filter(({ state, step, to }) => {
+    if (to !== "gone") return false;
     const hasType = (type: string) => getMarkerName(type, id) === step;
-    return (
-      to === "gone" &&
-      (hasType(kind.type) || (isPath && state === "restored" && [...context.kinds.keys()].some(hasType)))
-    );
+    if (hasType(kind.type)) return true;
+    return isPath && state === "restored" && [...context.kinds.keys()].some(hasType);
   });
 }
 

@@ -6,7 +6,7 @@ import { keepFiles, markHealthy, restoreFiles, selectLines } from "../../host/sh
 import { settle } from "../concurrency.ts";
 import type { UnfinishedChange } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { decideRestore } from "./decide-restore.ts";
+import { type CheckResult, decideRestore } from "./decide-restore.ts";
 import { findLastingChange, restoresByDefault } from "./default-restore.ts";
 import { discardInheritedFiles, discardOldVersions } from "./finish-handler.ts";
 import { hasRunBefore, isFirstStart } from "./first-start.ts";
@@ -72,10 +72,9 @@ export async function restoreAfterFailure(
     : "";
   const group = listGroup(context, handler);
   try {
-    const obstacle =
-      restoresByDefault(group) &&
-      listChangedServices(context, handler).length === 0 &&
-      (findLastingChange(context, handler) ?? (await findEarlierChange(group)));
+    const mayDecline = restoresByDefault(group) && listChangedServices(context, handler).length === 0;
+    let obstacle: string | undefined;
+    if (mayDecline) obstacle = findLastingChange(context, handler) ?? (await findEarlierChange(group));
     if (!obstacle) {
       const output = await restore(context, group);
       return advice + (await recover(context, group, output, { hasTimedOut }));
@@ -98,7 +97,8 @@ export async function restoreUnfinished(
   handler: RestoringHandler,
   change: UnfinishedChange,
 ): Promise<readonly Diagnostic[]> {
-  const [{ session, progress }, { isIncomplete }] = [handler, change];
+  const { session, progress } = handler;
+  const { isIncomplete } = change;
   const group = listGroup(context, handler);
   const isHandled = progress.outcome !== undefined && progress.outcome !== "started";
   if (isHandled) return [];
@@ -110,7 +110,8 @@ export async function restoreUnfinished(
   const isDoubtful = isIncomplete || isNetwork || progress.outcome === "started";
   try {
     if (await isFirstStart(context, handler)) return keepFirstFiles(context, handler).then(() => []);
-    const [isDefault, isNew] = [restoresByDefault(group), !group.some((one) => hasRunBefore(context, one))];
+    const isDefault = restoresByDefault(group);
+    const isNew = !group.some((one) => hasRunBefore(context, one));
     const lasting = isDefault || isNew ? findLastingChange(context, handler) : change.findLastingChange();
     const obstacle = isNetwork ? undefined : (lasting ?? (await findEarlierChange(group)));
     // This is a first installation, whose old files are those of the package.
@@ -118,7 +119,8 @@ export async function restoreUnfinished(
     const evidence = { isDoubtful, hasLastingChange: obstacle !== undefined };
     // A step that has not run may have been about to replace a secret, which can then no longer be masked.
     const { decision, check } = await decideRestore(evidence, () => runChecks(group, isIncomplete));
-    if (check === undefined || (decision === "restore" && !(isDefault && obstacle))) {
+    const isDeclined = isDefault && Boolean(obstacle);
+    if (check === undefined || (decision === "restore" && !isDeclined)) {
       const output = await restore(context, group);
       if (!/^(?:restored|returned|deleted|foreign|moved|failed) /m.test(output)) return [];
       const reason = check
@@ -183,15 +185,16 @@ async function recover(
   const isPrivate = hasOldSecrets || output.split("\n").includes("private");
   const serviceKey = findAction(handler)?.service?.serviceKey;
   const started = list("started");
-  const mayBeLoaded =
-    context.restarts.hosts.get(host)?.started.has(serviceKey ?? "") ||
+  const wasStartedInRun = context.restarts.hosts.get(host)?.started.has(serviceKey ?? "") === true;
+  const hasFilesOfEarlierRun =
     group.some(({ progress }) => progress.saving === "continued") ||
     !group.some(({ progress }) => progress.saving);
+  const mayBeLoaded = wasStartedInRun || hasFilesOfEarlierRun;
   const isRestart = started.length > 0 ? started.includes("restart") : undefined;
-  const health =
-    started.length > 0 || (mayBeLoaded && restored.length > 0)
-      ? await recoverService(handler, { isRestart, isPrivate, hasTimedOut })
-      : undefined;
+  const needsRecovery = started.length > 0 || (mayBeLoaded && restored.length > 0);
+  const health = needsRecovery
+    ? await recoverService(handler, { isRestart, isPrivate, hasTimedOut })
+    : undefined;
   if (health?.isHealthy) {
     const stores = group.map(({ store }) => store);
     await settle(
@@ -202,27 +205,50 @@ async function recover(
   const completed = (context.restores.completed.get(host) ?? []).flatMap((one) =>
     serviceKey !== undefined && one.serviceKey === serviceKey ? [] : one.name,
   );
-  const risk = "\nIf one of them is the cause, the service may fail at its next start.";
-  return [
-    restored.length > 0
-      ? `Conn3x restored these files:${formatList(restored)}\nThey may give back access that the change removed.`
-      : "No file was restored.",
-    left.size > 0 &&
-      `${restored.length > 0 ? "The restore is partial. " : ""}These changes remain:${formatList([...left])}${check.status === "missing" ? risk : ""}`,
-    health?.text ?? (restored.length > 0 && "The service has not loaded the new files."),
-    check.status === "passed" && "The handler's check passes now, so the service would start.",
-    check.status === "failed" &&
+  const report = describeRestore({ restored, left: [...left], recovery: health?.text, check, completed });
+  const mayLeaveFiles = returned.length > 0 && context.engine !== "embedded";
+  if (!mayLeaveFiles) return report;
+  return `${report}\nIf you destroy the resources or delete the handler instead, delete the removed files manually.`;
+}
+
+interface RestoreReport {
+  readonly restored: readonly string[];
+  /** The changes that were not undone. */
+  readonly left: readonly string[];
+  /** The result of repeating the handler's action, if it was repeated. */
+  readonly recovery: string | undefined;
+  readonly check: CheckResult;
+  /** The handlers of other services that had succeeded before the restore. */
+  readonly completed: readonly string[];
+}
+
+/** Describes the state of the files and the service after a restore. */
+function describeRestore({ restored, left, recovery, check, completed }: RestoreReport): string {
+  const hasRestored = restored.length > 0;
+  const sentences: string[] = [];
+  if (hasRestored) {
+    sentences.push(`Conn3x restored these files:${formatList(restored)}`);
+    sentences.push("They may give back access that the change removed.");
+  } else {
+    sentences.push("No file was restored.");
+  }
+  if (left.length > 0) {
+    const prefix = hasRestored ? "The restore is partial. " : "";
+    sentences.push(`${prefix}These changes remain:${formatList(left)}`);
+    if (check.status === "missing")
+      sentences.push("If one of them is the cause, the service may fail at its next start.");
+  }
+  if (recovery !== undefined) sentences.push(recovery);
+  else if (hasRestored) sentences.push("The service has not loaded the new files.");
+  if (check.status === "passed")
+    sentences.push("The handler's check passes now, so the service would start.");
+  if (check.status === "failed")
+    sentences.push(
       `The handler's check still fails, so the service may fail at its next start:\n${check.detail}`,
-    restored.length > 0 &&
-      completed.length > 0 &&
-      `These handlers had already succeeded, and did not run again:${formatList(completed)}`,
-    nextStep,
-    returned.length > 0 &&
-      context.engine !== "embedded" &&
-      "If you destroy the resources or delete the handler instead, delete the removed files manually.",
-  ]
-    .filter(Boolean)
-    .join("\n");
+    );
+  if (hasRestored && completed.length > 0)
+    sentences.push(`These handlers had already succeeded, and did not run again:${formatList(completed)}`);
+  return [...sentences, nextStep].join("\n");
 }
 
 const describeError = (error: unknown): string =>

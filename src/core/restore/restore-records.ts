@@ -44,7 +44,8 @@ export class RestoreRecords {
   lastingStep: string | undefined;
 
   recordLastingChange(session: ReadOnlySession, { name, role }: Kind): void {
-    const [host, change] = [getHostIdentity(session), `a ${name} ${role === "step" ? "step" : "handler"}`];
+    const host = getHostIdentity(session);
+    const change = `a ${name} ${role === "step" ? "step" : "handler"}`;
     this.lastingChanges.getOrInsert(host, change);
     if (role === "step") this.lastingStep ??= change;
   }

@@ -34,7 +34,8 @@ import type { HandlerRequest, RestoringHandler } from "./restore-records.ts";
 /** Returns the name under which a handler's steps save their files, or undefined if it restores none. */
 export function getRestoreName(handler: Value): string | undefined {
   const fields = getFields(handler);
-  const name = fields?.get("restore_on_failure")?.data !== false && fields?.get("restore_name")?.data;
+  if (fields?.get("restore_on_failure")?.data === false) return undefined;
+  const name = fields?.get("restore_name")?.data;
   return typeof name === "string" ? name : undefined;
 }
 
@@ -53,9 +54,9 @@ export function recordHandler(
   const { prior, planned, config, sensitivePaths, login } = request;
   const isDeletion = isNull(planned);
   const name = getRestoreName(isDeletion ? prior : planned);
-  const session =
-    name && findSession(context, isDeletion ? (login ?? getSshBlock(prior)) : getSshBlock(planned));
-  if (!session) return undefined;
+  if (!name) return undefined;
+  const session = findSession(context, isDeletion ? (login ?? getSshBlock(prior)) : getSshBlock(planned));
+  if (session === undefined) return undefined;
   const handler = context.restores.getHandler(session, getStoreName(name));
   if (!isDeletion || handler.declared === undefined)
     handler.declared = { kind, prior, planned, config, sensitivePaths: sensitivePaths ?? [] };
@@ -115,9 +116,9 @@ const listServiceMarkers = (
 /** Returns the hash of a handler's service, or undefined for a command and if the service is not known. */
 export function findServiceHash(context: ProviderContext, handler: RestoringHandler): string | undefined {
   const action = findAction(handler);
-  return action
-    ? action.service && computeShortHash(action.service.serviceKey)
-    : listServiceMarkers(context, handler.session).find(({ store }) => store === handler.store)?.step;
+  if (action === undefined)
+    return listServiceMarkers(context, handler.session).find(({ store }) => store === handler.store)?.step;
+  return action.service && computeShortHash(action.service.serviceKey);
 }
 
 /** Returns the unfinished handlers that act on a service as the same user. */
@@ -155,19 +156,21 @@ export function describeStores(
   const steps = plannedChanges
     .on(getHostIdentity(handlers[0]!.session))
     .instances.flatMap(({ kind, prior, planned }) =>
-      [prior, planned].flatMap((one) =>
-        listRestoringHandlers(one)
-          ? [getMarkerName, getReleaseMarkerName].map((getName) =>
-              getName(kind.type, getFields(one)!.get("id")!.data),
-            )
-          : [],
-      ),
+      [prior, planned].flatMap((one) => {
+        if (listRestoringHandlers(one) === undefined) return [];
+        const id = getFields(one)!.get("id")!.data;
+        return [getMarkerName(kind.type, id), getReleaseMarkerName(kind.type, id)];
+      }),
     );
+  const listPastTriggers = (lastRun: Value | undefined): readonly string[] => {
+    if (lastRun !== undefined) return listTriggers(lastRun);
+    // An external engine drops a pending handler from the state, and with it the revisions of removed steps.
+    return engine === "embedded" ? [] : ["gone"];
+  };
   const evidence = handlers.flatMap(({ progress, declared, lastRun }) => [
     ...progress.savedSteps,
     ...(declared ? listTriggers(declared.planned) : []),
-    // An external engine drops a pending handler from the state, and with it the revisions of removed steps.
-    ...(lastRun ? listTriggers(lastRun) : engine === "embedded" ? [] : ["gone"]),
+    ...listPastTriggers(lastRun),
   ]);
   return { stores: handlers.map(({ store }) => store), owned: [...new Set([...steps, ...evidence])] };
 }

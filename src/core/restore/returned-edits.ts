@@ -36,7 +36,7 @@ export function encodeRemovedEdit(
 ): string {
   const stored = asObject(toJson(prior, schemaType(schema)));
   // An update replaces the old text even if the step had only adopted it.
-  const object = { ...stored, ssh: null, ...(successor && { on_remove: "delete" }) };
+  const object = successor ? { ...stored, ssh: null, on_remove: "delete" } : { ...stored, ssh: null };
   const data = privateToJson(schema, decodePrivate(schema, plannedPrivate));
   return Buffer.from(jsonText({ type, object, data, successor: successor ?? null })).toString("base64");
 }
@@ -59,15 +59,14 @@ export function listReturnedEdits(context: ProviderContext, { session }: Restori
   const hasId = (object: Value, id: unknown) =>
     !isNull(object) && !isSkipped(object) && getFields(object)!.get("id")!.data === id;
   const edits = selectLines(output, "edit").flatMap((line) => decodeRemovedEdit(context, line) ?? []);
-  // A successor that has survived the refresh finds the old text itself, and keeps its position.
-  return edits.filter(
-    ({ kind, id, successor }) =>
-      !instances.some(
-        (one) =>
-          one.kind.type === kind.type &&
-          (hasId(one.planned, id) || (one.stage === "planned" && hasId(one.prior, successor))),
-      ),
-  );
+  const isDeclaredAgain = ({ kind, id, successor }: (typeof edits)[number]): boolean =>
+    instances.some((one) => {
+      if (one.kind.type !== kind.type) return false;
+      if (hasId(one.planned, id)) return true;
+      // A successor that has survived the refresh finds the old text itself, and keeps its position.
+      return one.stage === "planned" && hasId(one.prior, successor);
+    });
+  return edits.filter((edit) => !isDeclaredAgain(edit));
 }
 
 /**
@@ -84,14 +83,14 @@ export async function removeReturnedEdits(
 ): Promise<void> {
   const names = [planned, lastRun].flatMap((one) => getRestoreName(one) ?? []);
   const stores = [...listStores(planned), ...names.map(getStoreName)];
-  const session = stores.length > 0 && findSession(context, login);
-  if (!session) return;
+  if (stores.length === 0) return;
+  const session = findSession(context, login);
+  if (session === undefined) return;
   // The host of a deleted or skipped handler may be gone, so only the markers that this run has seen count.
   if (!isNull(planned) && !isSkipped(planned)) await context.machines.getId(session);
   if (context.machines.getRestoreMarkers(session).length === 0) return;
-  for (const handler of stores.flatMap((one) =>
-    listGroup(context, context.restores.getHandler(session, one)),
-  )) {
+  const handlers = stores.flatMap((one) => listGroup(context, context.restores.getHandler(session, one)));
+  for (const handler of handlers) {
     // A user can write to its own store, so nobody else may act on its records.
     if (getEffectiveUser(handler.session.login) !== getEffectiveUser(session.login)) continue;
     const { store, progress } = handler;

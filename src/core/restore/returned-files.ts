@@ -31,12 +31,9 @@ async function findReturnedFiles(context: ProviderContext, handler: RestoringHan
       .at(pathKey(path))
       .some(({ step, claim }) => claim.role !== "forbids" && ["declared", "written"].includes(step.status));
   const filling = record.instances.flatMap(({ kind, prior, planned }) => {
-    const root =
-      kind.role === "step" &&
-      getPathTraits(kind.schema).fills &&
-      !isNull(planned) &&
-      !isSkipped(planned) &&
-      getOwnPath(plainObject(planned));
+    const fills = kind.role === "step" && getPathTraits(kind.schema).fills;
+    if (!fills || isNull(planned) || isSkipped(planned)) return [];
+    const root = getOwnPath(plainObject(planned));
     if (!root) return [];
     const names = listClaims(kind, planned)
       .find(({ entries }) => entries)

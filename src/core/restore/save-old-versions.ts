@@ -77,7 +77,8 @@ export async function saveOldVersions(
   else if (action === "remove" && stopsUnitOnRemoval(kind, instance))
     recordUnrestorable({ ...step, kind }, instance, "the stop of ");
   const overwritten = action === "apply" ? listOverwrittenStores(step, instance) : [];
-  if ((!isSaved && overwritten.length === 0) || operations[0]!.do === "refuse") return;
+  if (!isSaved && overwritten.length === 0) return;
+  if (operations[0]!.do === "refuse") return;
   const host = getHostIdentity(session);
   const written = listStepPaths(step, object, operations).filter(
     (path) => context.names.resolve(host, path) === path,
@@ -91,19 +92,15 @@ export async function saveOldVersions(
   const own = { step: getMarkerName(kind.type, id), from: getPriorRevision(kind, request), paths, isPublic };
   const saveAs = (saving: Partial<SavingStep> & Pick<SavingStep, "mode">) =>
     save(step, listStores(instance), { ...own, ...saving });
-  if (action === "remove")
-    return saveAs(
-      ownsFiles(kind)
-        ? { mode: "remove" }
-        : { mode: "remove-edit", record: encodeRemovedEdit(kind, request) },
-    );
+  if (action === "remove") {
+    if (ownsFiles(kind)) return saveAs({ mode: "remove" });
+    return saveAs({ mode: "remove-edit", record: encodeRemovedEdit(kind, request) });
+  }
   await saveAs({ mode: step.kind.occupies.editedFile ? "edit" : "write" });
 
   // An update can remove something too, which the state then no longer describes.
   const released = new Set(
-    operations
-      .flatMap((one) => (one.do === "script" && one.releasesPaths && one.changedPaths) || [])
-      .map((path) => context.names.resolve(host, path)),
+    operations.flatMap(listReleasedPaths).map((path) => context.names.resolve(host, path)),
   );
   if (released.size > 0)
     await saveAs({
@@ -118,6 +115,12 @@ export async function saveOldVersions(
       mode: "remove-edit",
       record: encodeRemovedEdit(kind, request, id),
     });
+}
+
+/** Returns the paths that the step no longer manages after an operation. */
+function listReleasedPaths(operation: Operation): readonly string[] {
+  if (operation.do !== "script" || !operation.releasesPaths) return [];
+  return operation.changedPaths ?? [];
 }
 
 /** Saves the files to which a restore has returned a removed edit. The state no longer lists that edit among the later ones. */
@@ -237,9 +240,11 @@ export async function recordNewVersions(
     releases.map(({ store }) => step.context.restores.getHandler(session, store)),
     step.progress.note,
   );
-  const outcome = marker && hasDrift ? "restored" : marker && isIdle ? "reverted" : "saved";
-  const [name, stores] = [getMarkerName(kind.type, plainObject(state).id), isSaved ? listStores(state) : []];
-  const [from, to] = [getPriorRevision(kind, step.request), String(getOwnerRevision(state))];
+  const outcome = chooseMarkerState(marker !== undefined, { isIdle, hasDrift });
+  const name = getMarkerName(kind.type, plainObject(state).id);
+  const stores = isSaved ? listStores(state) : [];
+  const from = getPriorRevision(kind, step.request);
+  const to = String(getOwnerRevision(state));
   const finish = lines([
     // A step that adopts a returned file keeps other handlers from deleting it.
     ...removals
@@ -254,6 +259,16 @@ export async function recordNewVersions(
   return lastRun && isMarkedAsPending(lastRun) ? marker.from : undefined;
 }
 
+/** Returns the state of a step's marker after the step has been applied. */
+function chooseMarkerState(
+  wasRestored: boolean,
+  { isIdle, hasDrift }: StepResult,
+): "saved" | "restored" | "reverted" {
+  if (!wasRestored) return "saved";
+  if (hasDrift) return "restored";
+  return isIdle ? "reverted" : "saved";
+}
+
 /**
  * Records the files as a failed or removed step has left them, so that a restore detects a later change by someone else.
  *
@@ -262,8 +277,8 @@ export async function recordNewVersions(
 export async function recordLeftVersions(step: StepScope & HostChange, error?: unknown): Promise<void> {
   const { context, session, kind, request, action } = step;
   const instance = action === "apply" ? request.planned : request.prior;
-  if (!savesFiles(kind, instance) || (error !== undefined && isConnectionFailure(toDiagnostic(error))))
-    return;
+  if (!savesFiles(kind, instance)) return;
+  if (error !== undefined && isConnectionFailure(toDiagnostic(error))) return;
   const name = getMarkerName(kind.type, resolveId(kind, plainObject(instance)));
   const stores = listStores(instance).filter((store) =>
     context.restores.getHandler(session, store).progress.savedSteps.has(name),

@@ -29,7 +29,12 @@ export function watchFailures(context: ProviderContext, apply: Apply): Apply {
     const session = findSession(context, request.login ?? getSshBlock(object));
     if (session === undefined) return apply(request);
     const activity = hosts.getOrInsertComputed(getHostIdentity(session), () => ({ running: new Set() }));
-    for (let awaited: unknown; awaited !== activity.restoring; await awaited) awaited = activity.restoring;
+    // Another restore may start during the wait.
+    let awaited: Promise<unknown> | undefined;
+    while (awaited !== activity.restoring) {
+      awaited = activity.restoring;
+      await awaited;
+    }
     const notified = listStores(object).map((store) => context.restores.getHandler(session, store));
     if (notified.some(({ progress }) => progress.outcome === "restored"))
       return failureResponse(request, alreadyRestoredError(session.login.host));
@@ -40,8 +45,8 @@ export function watchFailures(context: ProviderContext, apply: Apply): Apply {
     activity.running.add(applying);
     const response = await applying.finally(() => activity.running.delete(applying));
     const hasFailed = hasErrors(response.diagnostics) && !isIsolated(context, kind, request);
-    if (!(hasFailed || context.stopping.aborted) || context.restores.listHandlers(session).length === 0)
-      return response;
+    if (!hasFailed && !context.stopping.aborted) return response;
+    if (context.restores.listHandlers(session).length === 0) return response;
 
     const diagnostics = [...response.diagnostics];
     activity.restoring = Promise.allSettled([activity.restoring, ...activity.running]).then(async () => {
