@@ -74,17 +74,18 @@ export async function applyHandler(
   try {
     const isPending = outcome !== "skipped";
     const settings = withWriteOnly(kind.schema, plainObject(planned), request.config);
-    const skip = !isPending
-      ? undefined
-      : (await hasObstacle(context, kind, request))
-        ? notNeeded
-        : await runAction(
-            context,
-            kind,
-            request,
-            { settings, login: getSshBlock(planned), restoring },
-            progress,
-          );
+    let skip: SkippedAction | undefined;
+    if (isPending) {
+      if (await hasObstacle(context, kind, request)) skip = notNeeded;
+      else
+        skip = await runAction(
+          context,
+          kind,
+          request,
+          { settings, login: getSshBlock(planned), restoring },
+          progress,
+        );
+    }
     await finishHandler(context, restoring, request, isPending, progress.note);
     // The revision of a new `before` action triggers the `after` actions, so it must pass on a change.
     const recorded = await recordAction(context, kind, request, !isPending && cause !== "state_only");
@@ -100,15 +101,8 @@ export async function applyHandler(
  */
 function decideAtApply(context: ProviderContext, request: ApplyRequest): HandlerRun {
   const { type, prior: before, planned: after, decision: planned } = request;
-  const action = isNull(after) ? "delete" : isNull(before) ? "create" : "update";
-  const { cause, isFinal, obstacle } = planned?.runEvidence ?? {};
-  const hasLostStep =
-    action === "update" && !isBeforeAction(after) && runsInPlace(plainObject(before), plainObject(after));
-  const runEvidence: RunEvidence = {
-    cause: hasLostStep ? "lost_step" : action === "create" ? cause : undefined,
-    ...(isFinal && !obstacle?.isCertain && { isFinal }),
-    ...(action === "update" && !hasLostStep && infersFinalRun(context, request) && { isFinal: true }),
-  };
+  const action = getRequestedAction(request);
+  const runEvidence = collectRunEvidence(context, request, action);
   const decision = { ...noChangeDecision, action, runEvidence } as const;
   // A step that has changed the host contrary to the plan still notifies its handlers.
   const isUnchanged =
@@ -124,6 +118,32 @@ function decideAtApply(context: ProviderContext, request: ApplyRequest): Handler
   });
 }
 
+type RequestedAction = "create" | "update" | "delete";
+
+function getRequestedAction({ prior, planned }: ApplyRequest): RequestedAction {
+  if (isNull(planned)) return "delete";
+  return isNull(prior) ? "create" : "update";
+}
+
+/** Combines the evidence of the plan with the evidence in the objects of an apply request. */
+function collectRunEvidence(
+  context: ProviderContext,
+  request: ApplyRequest,
+  action: RequestedAction,
+): RunEvidence {
+  const { prior, planned, decision } = request;
+  const evidence = decision?.runEvidence;
+  let isFinal = evidence?.isFinal === true && !evidence.obstacle?.isCertain;
+  let cause: RunEvidence["cause"];
+  if (action === "create") cause = evidence?.cause;
+  if (action === "update") {
+    const hasLostStep = !isBeforeAction(planned) && runsInPlace(plainObject(prior), plainObject(planned));
+    if (hasLostStep) cause = "lost_step";
+    else if (infersFinalRun(context, request)) isFinal = true;
+  }
+  return isFinal ? { cause, isFinal } : { cause };
+}
+
 /** Checks whether plain OpenTofu or Terraform disables a notified handler, and has removed no step of its service. */
 function infersFinalRun(context: ProviderContext, request: ApplyRequest): boolean {
   const { type, prior: before, planned: after } = request;
@@ -134,9 +154,8 @@ function infersFinalRun(context: ProviderContext, request: ApplyRequest): boolea
     isEnabledObject(before) &&
     !areTriggersEquivalent(plainObject(before).triggers ?? null, plainObject(after).triggers ?? null);
   const withdrawn = context.walk.withdrawn.get(findSession(context, getSshBlock(before))) ?? [];
-  return (
-    (isNotified || isMarkedAsPending(before)) && !isWithdrawn([], withdrawn, getFinalRunNeed(handler)!.claims)
-  );
+  if (!isNotified && !isMarkedAsPending(before)) return false;
+  return !isWithdrawn([], withdrawn, getFinalRunNeed(handler)!.claims);
 }
 
 async function recordAction(
@@ -204,14 +223,13 @@ async function hasObstacle(
   const { need, isCertain = false } = decision?.runEvidence?.obstacle ?? {};
   // Plain OpenTofu and Terraform send no decision, but have already deleted the steps that are withdrawn.
   const withdrawn = context.walk.withdrawn.get(findSession(context, getSshBlock(planned)));
-  const check =
-    need === undefined && withdrawn === undefined
-      ? undefined
-      : kind
-          .needs?.(toConfigRequest(kind, plainObject(planned)))
-          .find((one, index) =>
-            withdrawn ? one.check && isWithdrawn([], withdrawn, one.claims) : index === need,
-          )?.check;
+  if (need === undefined && withdrawn === undefined) return isCertain;
+  const needs = kind.needs?.(toConfigRequest(kind, plainObject(planned))) ?? [];
+  const doubtful = needs.find((one, index) => {
+    if (withdrawn === undefined) return index === need;
+    return one.check !== undefined && isWithdrawn([], withdrawn, one.claims);
+  });
+  const check = doubtful?.check;
   return check ? reportsProblem(context, getSshBlock(planned), check) : isCertain;
 }
 

@@ -63,10 +63,8 @@ export function getDeletionCause(prior: Value, plannedPrivate: Uint8Array): Main
 export function withCauseVariable(settings: PlainObject, cause: MaintenanceCause): PlainObject {
   const { environment } = settings;
   if (environment === undefined) return settings;
-  return {
-    ...settings,
-    environment: { CONN3X_MAINTENANCE: cause, ...(isPlainObject(environment) && environment) },
-  };
+  const configured = isPlainObject(environment) ? environment : {};
+  return { ...settings, environment: { CONN3X_MAINTENANCE: cause, ...configured } };
 }
 
 /** Adds the way around a failed `before` action to its error, and explains why an edit has not repaired the action. */
@@ -75,10 +73,12 @@ export function withBeforeActionAdvice(
   action: Value,
   cause: MaintenanceCause,
 ): Diagnostic {
-  const [host, name] = [getMaintenanceField(action, "host"), getMaintenanceField(action, "name")];
+  const host = getMaintenanceField(action, "host");
+  const name = getMaintenanceField(action, "name");
   const bypass = `If the change cannot wait, accept an outage of ${host}: run "conn3x apply" with -limit=${host} -exclude=${name?.replace(/\/[^/]*$/, "")}, which skips the maintenance block. `;
+  const canBypass = cause === "change" && Boolean(host) && Boolean(name);
   return appendDetail(
     error,
-    `${cause === "change" && host && name ? bypass : ""}A "before" action uses its stored settings, so an edit of the action takes effect only after an apply without other changes.`,
+    `${canBypass ? bypass : ""}A "before" action uses its stored settings, so an edit of the action takes effect only after an apply without other changes.`,
   );
 }

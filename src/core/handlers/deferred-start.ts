@@ -22,7 +22,8 @@ export function findServiceStart(
 ): RequiredStart | undefined {
   const before = found.state === "absent" ? kind.read.absent : getFacts(found);
   if (before === undefined || kind.execution?.started === undefined) return undefined;
-  const [settings, prior] = [withDefaults(kind, desired), stored && withDefaults(kind, stored)];
+  const settings = withDefaults(kind, desired);
+  const prior = stored && withDefaults(kind, stored);
   return kind.execution.started({ settings, prior, before, after });
 }
 
@@ -33,11 +34,8 @@ export function findServiceStart(
  */
 export async function deferStart(step: StartedStep, error: unknown): Promise<ConvergeResult> {
   const { context, session, kind, request, desired, progress } = step;
-  if (
-    !(error instanceof InstanceFailure && kind.execution?.started) ||
-    error.diagnostic.code === "login-lockout"
-  )
-    throw error;
+  if (!(error instanceof InstanceFailure) || kind.execution?.started === undefined) throw error;
+  if (error.diagnostic.code === "login-lockout") throw error;
   const precedesHandler = request.precedesHandler?.();
   // An external engine cannot defer a start, but a restore must know that the old files did not run (rule C24).
   if (!precedesHandler && (context.engine === "embedded" || isConnectionFailure(error.diagnostic)))
@@ -63,8 +61,8 @@ export async function deferStart(step: StartedStep, error: unknown): Promise<Con
 export function hasDeferredStart(context: ProviderContext, kind: Kind, planned: Value): boolean {
   if (kind.role !== "action" || kind.restarts === undefined) return false;
   const session = findSession(context, getSshBlock(planned));
-  const deferred = session && context.restarts.hosts.get(getHostIdentity(session))?.deferred;
-  return Boolean(
-    deferred?.size && deferred.has(kind.restarts(toObjectRequest(kind, plainObject(planned))).serviceKey),
-  );
+  if (session === undefined) return false;
+  const deferred = context.restarts.hosts.get(getHostIdentity(session))?.deferred;
+  if (deferred === undefined || deferred.size === 0) return false;
+  return deferred.has(kind.restarts(toObjectRequest(kind, plainObject(planned))).serviceKey);
 }

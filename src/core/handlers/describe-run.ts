@@ -27,7 +27,8 @@ export function describeRun(change: PlannedObjectChange): RunEffect | undefined 
   const kind = kinds.get(type);
   if (kind === undefined || leavesHostUnchanged(type)) return undefined;
   const run = kind.role === "action" ? decideHandlerRun(change) : undefined;
-  if (run ? run.outcome === "skipped" : !reboots(change)) return undefined;
+  const runs = run === undefined ? reboots(change) : run.outcome !== "skipped";
+  if (!runs) return undefined;
   const fields = getFields(run && runsInDeletion(run) ? before : after)!;
   const entries = [...fields].map(([name, value]) => [
     name,
@@ -38,8 +39,9 @@ export function describeRun(change: PlannedObjectChange): RunEffect | undefined 
   const condition = kind.display?.condition?.(request) || doubt;
   if (kind.role !== "action") return { phrase: "reboots", condition };
   const service = kind.restarts?.(request);
-  const action = service && `${service.isRestart ? "restarts" : "reloads"} ${service.serviceKey}`;
-  return { phrase: `${action ?? `executes a ${kind.name} handler`} on`, condition };
+  if (service === undefined) return { phrase: `executes a ${kind.name} handler on`, condition };
+  const verb = service.isRestart ? "restarts" : "reloads";
+  return { phrase: `${verb} ${service.serviceKey} on`, condition };
 }
 
 /** A change that keeps the revision only updates the state (rule C3). */

@@ -113,10 +113,10 @@ export function findFinalRunEvidence(
     if (cause !== undefined || runs || isNull(handler.before)) return undefined;
     return missesRemoval(isNull(after) ? "it is no longer in the configuration" : "its module is disabled");
   }
-  if (isWithdrawn(steps, deleted, need.claims))
-    return runs
-      ? { obstacle: { cause: "unmet_need", reason: "the service is removed", isCertain: true } }
-      : undefined;
+  if (isWithdrawn(steps, deleted, need.claims)) {
+    if (!runs) return undefined;
+    return { obstacle: { cause: "unmet_need", reason: "the service is removed", isCertain: true } };
+  }
   if (cause !== undefined) return skipFinalRun(cause);
   if (isWithdrawn(steps, withdrawn, need.claims))
     return skipFinalRun("no step manages the service any longer");

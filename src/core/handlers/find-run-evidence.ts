@@ -70,7 +70,8 @@ export function findRunEvidence<C extends Change>(
   );
   for (const [host, local] of handlers) {
     if (host === undefined) continue;
-    const [onHost, removals] = [declared.get(host) ?? [], removed.get(host) ?? []];
+    const onHost = declared.get(host) ?? [];
+    const removals = removed.get(host) ?? [];
     const steps = once(() => describeHost(onHost, removals));
     for (const handler of local) {
       // A step that an earlier run has disabled counts only if that run was disabling the handler's module.
@@ -95,12 +96,8 @@ export function createObstacleCheck(): (change: Change) => readonly Diagnostic[]
     const host = findHost(change.type, change.after);
     const earlier = declared.getOrInsert(host, []);
     earlier.push(change);
-    if (
-      host === undefined ||
-      listNeeds(change).length === 0 ||
-      decideHandlerRun(change).outcome === "skipped"
-    )
-      return [];
+    if (host === undefined || listNeeds(change).length === 0) return [];
+    if (decideHandlerRun(change).outcome === "skipped") return [];
     const known = describeHost(earlier, []);
     const steps = known.steps.map((step) => ({ ...step, isChanging: false }));
     const { reason, isCertain } = findUnmetNeed(change, { ...known, steps })?.obstacle ?? {};
@@ -145,8 +142,9 @@ function describeHost(declared: readonly Change[], removed: readonly Change[]): 
   const withdrawn = [...removed.flatMap(listStored), ...declared.flatMap(listDisabledClaims)];
   const steps = declared.flatMap((change): readonly Step[] => {
     const kind = kinds.get(change.type);
+    if (kind?.role !== "step") return [];
     // Most steps only manage paths, and can then only matter as the successor of a withdrawn one.
-    if (kind?.role !== "step" || (kind.occupies.reach === "paths" && withdrawn.length === 0)) return [];
+    if (kind.occupies.reach === "paths" && withdrawn.length === 0) return [];
     const step = toModelStep(change);
     // Without `wanted`, a value may only have been read from the host. A live condition may only hold during this run.
     const isDoubtful = change.wanted === undefined || hasLiveCondition(getFields(change.after)!);

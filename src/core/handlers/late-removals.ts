@@ -44,15 +44,17 @@ const getRecords = memoize((_: EngineWalk) => ({
 }));
 
 /** Records that a stored instance is still in the configuration. */
-export const recordConfigured = ({ walk }: ProviderContext, prior: ApplyRequest["prior"]): void =>
-  void getRecords(walk).ending.delete(getOwnerRevision(prior));
+export function recordConfigured({ walk }: ProviderContext, prior: ApplyRequest["prior"]): void {
+  getRecords(walk).ending.delete(getOwnerRevision(prior));
+}
 
 /** Returns the revisions that the apply has updated or deleted, which the provider of the next stage takes over. */
 export const getSuperseded = ({ walk }: ProviderContext): Set<unknown> => getRecords(walk).superseded;
 
 /** Records that an instance is updated or deleted, so that later handlers do not await its revision. */
-export const recordSuperseded = ({ walk }: ProviderContext, { prior }: ApplyRequest): void =>
-  void getRecords(walk).superseded.add(getOwnerRevision(prior));
+export function recordSuperseded({ walk }: ProviderContext, { prior }: ApplyRequest): void {
+  getRecords(walk).superseded.add(getOwnerRevision(prior));
+}
 
 /**
  * Completes the refresh of an instance. A handler becomes pending if an object that it awaits is still in the state, because the last
@@ -80,7 +82,8 @@ async function markIfOutstanding(
   // The embedded engine starts all reads in one tick. Other engines may not have planned a configured instance yet.
   await setImmediate();
   if (engine !== "embedded" && listOutstanding().length > 0) await walk.removals.waitForOtherPlans();
-  const [response, outstanding] = [await reading, listOutstanding()];
+  const response = await reading;
+  const outstanding = listOutstanding();
   return outstanding.length > 0
     ? { ...response, state: markAsNotified(response.state, outstanding) }
     : response;
@@ -121,25 +124,24 @@ async function applyAndRecord(
 
 /** Implements `Provider.recallHandler`. */
 export function recallHandler({ walk }: ProviderContext, request: ApplyRequest): void {
+  if (getMaintenancePhase(request.planned) !== undefined) return;
   const previous = request.lastRun ?? request.prior;
-  if (getMaintenancePhase(request.planned) === undefined)
-    recordApplied(
-      walk,
-      request,
-      selectAwaited(walk, request, isNull(previous) ? undefined : listTriggers(previous)),
-    );
+  const triggers = isNull(previous) ? undefined : listTriggers(previous);
+  recordApplied(walk, request, selectAwaited(walk, request, triggers));
 }
 
 /** @param triggers the handler's old triggers, if they are known */
 function selectAwaited(walk: EngineWalk, { planned }: ApplyRequest, triggers?: readonly string[]) {
-  const [current, { superseded }] = [new Set([skippedRevision, ...listTriggers(planned)]), getRecords(walk)];
+  const current = new Set([skippedRevision, ...listTriggers(planned)]);
+  const { superseded } = getRecords(walk);
   return triggers?.filter(
     (revision) => isRevision(revision) && !current.has(revision) && !superseded.has(revision),
   );
 }
 
 function recordApplied(walk: EngineWalk, request: ApplyRequest, awaited?: readonly string[]): void {
-  const [handler, { applied }] = [{ request, deletions: 0, isNotified: false }, getRecords(walk)];
+  const handler = { request, deletions: 0, isNotified: false };
+  const { applied } = getRecords(walk);
   for (const key of new Set(awaited ?? [findHost(request.type, request.planned)]))
     applied.getOrInsert(key, []).push(handler);
 }
@@ -157,7 +159,12 @@ async function deleteAndNotify(
   for (const handler of handlers) handler.deletions++;
   let response = await apply(request);
   for (const handler of handlers) handler.isNotified ||= writes.changeCount(host) !== changes;
-  for (const handler of handlers.filter((one) => --one.deletions === 0 && one.isNotified)) {
+  const pending: AppliedHandler[] = [];
+  for (const handler of handlers) {
+    handler.deletions--;
+    if (handler.deletions === 0 && handler.isNotified) pending.push(handler);
+  }
+  for (const handler of pending) {
     handler.isNotified = false;
     const again = { ...handler.request, onProgress: request.onProgress ?? (() => undefined) };
     const { diagnostics } = await locks.withLock(`late removal ${host}`, () => apply(again));

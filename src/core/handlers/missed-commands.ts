@@ -51,16 +51,10 @@ export function reportMissedCommands(
       const { decision, before, one } = handler;
       const missed = listTriggers(before).flatMap((revision) => removals.get(revision) ?? []);
       // Only a deletion is certain to precede the other handler.
-      if (
-        running.has(getEffect(handler)) &&
-        missed.every((step) => getScheduledAction(step.decision) === "delete")
-      )
-        return [];
-      const found = describeMissedCommand(
-        handler,
-        missed,
-        !decision.reasons.some(({ kind }) => causesWithoutRun[kind]),
-      );
+      const isDeletion = (step: Change) => getScheduledAction(step.decision) === "delete";
+      if (running.has(getEffect(handler)) && missed.every(isDeletion)) return [];
+      const isManaged = !decision.reasons.some(({ kind }) => causesWithoutRun[kind]);
+      const found = describeMissedCommand(handler, missed, isManaged);
       if (!hasErrors(found)) return found;
       verdicts.set(one, { ...verdicts.get(one), decision, errors: found });
       return [];
@@ -72,14 +66,14 @@ export function reportMissedCommands(
  * provider cannot recognise a destroy or a removed host, so a host counts as managed once an instance on it stays.
  */
 export function createMissedCommandCheck(): (change: Change) => readonly Diagnostic[] {
-  const [removed, waiting] = [new Map<unknown, Change>(), new Map<unknown, Change[]>()];
-  const [managed, reported] = [new Set<unknown>(), new Set<string>()];
+  const removed = new Map<unknown, Change>();
+  const waiting = new Map<unknown, Change[]>();
+  const managed = new Set<unknown>();
+  const reported = new Set<string>();
   const deferred = new Map<unknown, Diagnostic[]>();
   const report = ([handler, step]: MissedRemoval): readonly Diagnostic[] => {
-    const [host, found] = [
-      findHost(handler.type, handler.before),
-      describeMissedCommand(handler, [step], true),
-    ];
+    const host = findHost(handler.type, handler.before);
+    const found = describeMissedCommand(handler, [step], true);
     const name = `${found[0]!.code} ${getEffect(handler)}`;
     if (reported.has(name)) return [];
     reported.add(name);
@@ -112,7 +106,8 @@ const skipsCommand = (change: Change): boolean =>
 
 /** Identifies the command of a handler, together with its circuit and host. */
 function getEffect(change: Change): string | undefined {
-  const [kind, object] = [kinds.get(change.type), getHandlerObject(change)];
+  const kind = kinds.get(change.type);
+  const object = getHandlerObject(change);
   const key =
     kind?.role === "action" ? kind.effectKey?.(toObjectRequest(kind, plainObject(object))) : undefined;
   return key && `${change.subject.circuit} ${findHost(change.type, object)} ${key}`;

@@ -58,30 +58,37 @@ export function createLostRunCheck(
   isHostListed: (ssh: Value | undefined) => boolean | undefined,
 ): (change: Change) => Promise<readonly Diagnostic[]> {
   const byHost = new Map<string | undefined, Change[]>();
-  const [ending, configured] = [new Set<Change>(), new Set<string | undefined>()];
+  const ending = new Set<Change>();
+  const configured = new Set<string | undefined>();
   let isWaiting = false;
   const isLost = (handler: Change): boolean => {
     const { before, after } = handler;
     const local = byHost.get(getHost(handler))!;
+    const hasConfiguredSteps = () => local.some((one) => !isNull(one.after));
     const isHostRemoved =
       configured.has(identifyHandler(handler)) ||
-      !(local.some((one) => !isNull(one.after)) || isHostListed(getSshBlock(before)));
+      (!hasConfiguredSteps() && !isHostListed(getSshBlock(before)));
     if (isNull(after) && isHostRemoved) return false;
     const triggers = new Set<unknown>(listTriggers(before));
     const notifies = (one: Change) => triggers.has(getOwnerRevision(one.before)) && removesStep(one);
-    if (!(isMarkedAsPending(before) || local.some(notifies)) || isCovered(handler, local)) return false;
+    const isNotified = isMarkedAsPending(before) || local.some(notifies);
+    if (!isNotified || isCovered(handler, local)) return false;
     // The apply runs a disabled handler, unless it removes a step of the service. It does not see the steps that stay.
-    const [withdrawn, { claims }] = [local.flatMap(listWithdrawnClaims), getFinalRunNeed(handler)!];
+    const withdrawn = local.flatMap(listWithdrawnClaims);
+    const { claims } = getFinalRunNeed(handler)!;
     if (!isWithdrawn([], withdrawn, claims)) return isNull(after);
     return !isWithdrawn(local.filter((one) => isEnabledObject(one.after)).map(toStep), withdrawn, claims);
   };
   return async (change) => {
     const host = getHost(change);
     byHost.getOrInsert(host, []).push(change);
-    if (!isNull(change.after)) configured.add(identifyHandler(change)).delete(undefined);
+    const identity = isNull(change.after) ? undefined : identifyHandler(change);
+    if (identity !== undefined) configured.add(identity);
     if (endsHandler(change) && mayHaveFinalRun(change) && !appliesObject(change)) ending.add(change);
     const mayFail = () => [...ending].some((one) => getHost(one) === host && isLost(one));
-    if (isWaiting || !((ending.has(change) && isNull(change.after)) || mayFail())) return [];
+    if (isWaiting) return [];
+    const deletesHandler = ending.has(change) && isNull(change.after);
+    if (!deletesHandler && !mayFail()) return [];
     isWaiting = true;
     await waitForOtherPlans();
     isWaiting = false;
@@ -104,7 +111,8 @@ const toStep = memoize((change: Change) => toModelStep(change));
  * host has left the circuit. That does not hold in a module with `for_each`, whose keys can differ between hosts.
  */
 function identifyHandler(change: Change): string | undefined {
-  const [object, restart] = [getHandlerObject(change), getRestart(change)];
+  const object = getHandlerObject(change);
+  const restart = getRestart(change);
   if (restart && isDelegated(object)) return `${restart.serviceKey} ${getHost(change)}`;
   return getRestoreName(object)?.match(/^[^[]*$/)?.[0];
 }
@@ -113,8 +121,10 @@ function identifyHandler(change: Change): string | undefined {
 function isCovered(handler: Change, local: readonly Change[]): boolean {
   const { serviceKey, isRestart } = getRestart(handler)!;
   return local.some((other) => {
-    const restart = other.decision.action !== "update" && appliesObject(other) && getRestart(other);
-    return restart && restart.serviceKey === serviceKey && (restart.isRestart || !isRestart);
+    if (other.decision.action === "update" || !appliesObject(other)) return false;
+    const restart = getRestart(other);
+    if (restart === undefined || restart.serviceKey !== serviceKey) return false;
+    return restart.isRestart || !isRestart;
   });
 }
 
@@ -127,15 +137,13 @@ function getRestart(change: Change) {
 
 function lostRunError(handler: Change): Diagnostic {
   const { serviceKey, isRestart } = getRestart(handler)!;
-  const [change, remedy] = isNull(handler.after)
-    ? [
-        "removes the handler",
-        'Keep the handler for one more apply, in which you remove only its steps or set when = false on its module. Alternatively, run "conn3x apply" without -engine.',
-      ]
-    : [
-        "disables the handler and one of several steps for the service",
-        'Run "conn3x apply -engine=tofu" (or -engine=terraform) instead.',
-      ];
+  const isRemoved = isNull(handler.after);
+  const change = isRemoved
+    ? "removes the handler"
+    : "disables the handler and one of several steps for the service";
+  const remedy = isRemoved
+    ? 'Keep the handler for one more apply, in which you remove only its steps or set when = false on its module. Alternatively, run "conn3x apply" without -engine.'
+    : 'Run "conn3x apply -engine=tofu" (or -engine=terraform) instead.';
   return errorDiagnostic(
     "handler-not-run",
     `Cannot ${isRestart ? "restart" : "reload"} ${serviceKey} after a removal`,

@@ -74,11 +74,13 @@ export function createRestartTracker(
     },
     isRedundant(name, renewal, isFinal = false) {
       if (renewal === undefined) return false;
-      const [{ renewed, started }, changes] = [getHost(name), changeCount(name)];
+      const { renewed, started } = getHost(name);
+      const changes = changeCount(name);
       const last = started.get(renewal.serviceKey);
       const isVerified = last?.verifiedAt !== undefined && now() - last.verifiedAt < verificationValidMs;
       if (isVerified && last.changes === changes && last.start.isComplete) return true;
-      return (isFinal || !renewal.isRestart) && renewed.get(renewal.serviceKey) === changes;
+      if (renewal.isRestart && !isFinal) return false;
+      return renewed.get(renewal.serviceKey) === changes;
     },
     recordStart(name, start, before) {
       const changes = changeCount(name);

@@ -157,15 +157,14 @@ async function decideAction(
     : findNetworkLoad(session, settings, whole, restore.changedServices);
   const mayOverlap =
     request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers() && !load;
-  const { run, watch } = (mayOverlap && !isJustStarted && kind.runInParts?.(runRequest)) || {
-    run: whole,
-    watch: [],
-  };
+  const parts = mayOverlap && !isJustStarted ? kind.runInParts?.(runRequest) : undefined;
+  const { run, watch } = parts ?? { run: whole, watch: [] };
 
   // That restores the files of a killed run, which the next check then reports.
   if (load) await rollBackAbandoned(handler);
+  const mayBeReverted = !isFinal && !mustStart;
   const [isReverted] = await Promise.all([
-    !isFinal && !mustStart && restore.isReverted(),
+    mayBeReverted ? restore.isReverted() : false,
     waitForEarlierCommands(session, run, progress),
     assertSafePaths(context, session, kind.schema, settings),
   ]);
@@ -198,7 +197,8 @@ async function act(
   operations: ActionOperations,
   changeCount: number,
 ): Promise<string | undefined> {
-  const [{ request, progress, restore }, { run, watch, isRestart, skipReason }] = [handler, operations];
+  const { request, progress, restore } = handler;
+  const { run, watch, isRestart, skipReason } = operations;
   const recorded = await restore.recordStart(run, isRestart);
   const responses = await performOperations(writer, restore.limitTime(recorded), progress);
   recordRestart(handler, operations, changeCount);
@@ -244,8 +244,10 @@ async function verify(handler: ActionRun, writer: HostWriter, { probe }: ActionO
   );
 }
 
-const listVerification = ({ kind, settings, isFinal }: ActionRun): readonly Operation[] =>
-  (!isFinal && kind.listChecks?.(settings, "verify")) || [];
+function listVerification({ kind, settings, isFinal }: ActionRun): readonly Operation[] {
+  if (isFinal) return [];
+  return kind.listChecks?.(settings, "verify") ?? [];
+}
 
 /** Performs operations that change nothing, and returns their failure, if any. */
 const findFault = ({ session, progress }: ActionRun, operations: readonly Operation[]) =>
