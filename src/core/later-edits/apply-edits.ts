@@ -49,13 +49,16 @@ export async function applyLaterEdits(
   for (const [path, edits] of Map.groupBy(parseLaterEdits(after), (edit) => edit.path)) {
     const delivered = findFile(kind, desired, { state: "present", facts: result.facts }, path)?.delivered;
     const proven = old?.get(path)?.edited === undefined ? [] : parseLaterEdits(before);
-    if (delivered !== undefined)
-      outcomes.push({ path, delivered, isComplete: await applyEdits(work, edits, proven) });
-    // The step has removed the file. The edits must create it or fail, because their own steps may not run.
-    else if (old?.has(path)) await applyEdits(work, edits, proven);
-    // A directory has no hash, but the step may have written it or any file below it.
-    else if (!result.idle)
+    if (delivered !== undefined) {
+      const isComplete = await applyEdits(work, edits, proven);
+      outcomes.push({ path, delivered, isComplete });
+    } else if (old?.has(path)) {
+      // The step has removed the file. The edits must create it or fail, because their own steps may not run.
+      await applyEdits(work, edits, proven);
+    } else if (!result.idle) {
+      // A directory has no hash, but the step may have written it or any file below it.
       await applyEdits(work, edits.filter(setsPermissions), parseLaterEdits(before), "skip");
+    }
   }
   if (outcomes.length === 0) return result;
   const found = await unconcealed.read(session, kind, desired, "verify");
@@ -64,7 +67,8 @@ export async function applyLaterEdits(
     { delivered, edited: isComplete ? findFile(kind, desired, found, path)?.actual : undefined },
   ]);
   const hasEdited = request.decision?.onboarding !== undefined && work.progress.done > done;
-  return { ...result, editedFiles: new Map(records), ...(hasEdited && { idle: undefined }) };
+  const editedFiles = new Map(records);
+  return hasEdited ? { ...result, editedFiles, idle: undefined } : { ...result, editedFiles };
 }
 
 /**
@@ -118,9 +122,8 @@ function listSecretEdits({ desired, request: { sensitivePaths = [] } }: DecodedS
   return sensitivePaths.flatMap(([first, element]) => {
     if (!first || !pathEquals([first], at("later_edits"))) return [];
     if (element && "index" in element) return all[element.index] ?? [];
-    return new Set(all.filter((edit) => !setsPermissions(edit)).map(({ path }) => path)).size === 1
-      ? all
-      : [];
+    const editedPaths = new Set(all.filter((edit) => !setsPermissions(edit)).map(({ path }) => path));
+    return editedPaths.size === 1 ? all : [];
   });
 }
 

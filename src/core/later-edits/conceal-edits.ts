@@ -55,12 +55,9 @@ export function findFile(
 ): (FileHashes & { readonly name: string }) | undefined {
   const root = getOwnPath(object);
   const name = root && getNameBelow(root, path);
-  return name === undefined || found.state !== "present"
-    ? undefined
-    : {
-        name,
-        ...kind.delivery!.getHashes({ settings: withDefaults(kind, object), facts: found.facts, name }),
-      };
+  if (name === undefined || found.state !== "present") return undefined;
+  const hashes = kind.delivery!.getHashes({ settings: withDefaults(kind, object), facts: found.facts, name });
+  return { name, ...hashes };
 }
 
 /** The stored and the planned edits of one delivering step. */
@@ -87,10 +84,8 @@ export function getEditHistory(
   const getId = (object: Value) => getFields(object)?.get("id")?.data;
   const isNew = getId(prior) !== getId(planned) || wasSkipped(getFields(prior));
   const peer = findPeer(context, kind, planned);
-  const latest =
-    peer !== undefined && (peer.isApplied || (isNew && context.engine === "embedded"))
-      ? peer
-      : { state: prior, private: privateData };
+  const isPeerLatest = peer !== undefined && (peer.isApplied || (isNew && context.engine === "embedded"));
+  const latest = isPeerLatest ? peer : { state: prior, private: privateData };
   return {
     before: getLaterEdits(latest.state),
     after: getLaterEdits(planned),
@@ -138,10 +133,12 @@ export function concealInFacts<F>(
   const outdated = findOutdatedFiles(before, after);
   const files = new Map<string, { sha256: string; status: EditStatus | undefined }>();
   for (const path of paths) {
-    const [file, record] = [findFile(kind, settings, found, path), records?.get(path)];
+    const file = findFile(kind, settings, found, path);
+    const record = records?.get(path);
     if (file?.actual === undefined) continue;
     const isEdited = file.actual === record?.edited && file.actual !== file.delivered;
-    const status = !isEdited ? undefined : outdated.includes(path) ? "outdated" : "current";
+    let status: EditStatus | undefined;
+    if (isEdited) status = outdated.includes(path) ? "outdated" : "current";
     files.set(file.name, { status, sha256: status === "current" ? record!.delivered : file.actual });
   }
   const root = getOwnPath(settings);

@@ -30,9 +30,11 @@ interface EditStep {
 export const toEditStep = memoize(({ type, settings, options }: LaterEdit): EditStep | undefined => {
   const kind = kinds.get(type);
   if (kind?.role !== "step") return undefined;
-  const { overrides, amends = overrides && "permissions" } = getPathTraits(kind.schema);
-  const planned = amends && planCreation(kind, { ...options, ...settings });
-  if (amends === undefined || planned === undefined) return undefined;
+  const traits = getPathTraits(kind.schema);
+  const amends = traits.amends ?? (traits.overrides ? "permissions" : undefined);
+  if (amends === undefined) return undefined;
+  const planned = planCreation(kind, { ...options, ...settings });
+  if (planned === undefined) return undefined;
   const object = withoutUnknowns(plainObject(planned));
   const claims = listClaims(kind, planCreation(kind, settings) ?? planned);
   return { kind, amends, claims, object: { ...object, id: formatId(kind, object) } };

@@ -31,8 +31,9 @@ export function getPlanSchema(
   config: Value,
   data: PrivateData,
 ): ResourceSchema {
-  if (listFilesToRestore(prior, config, data).length + listEndedOverrides(prior, config).length === 0)
-    return schema;
+  const undoesEdits =
+    listFilesToRestore(prior, config, data).length > 0 || listEndedOverrides(prior, config).length > 0;
+  if (!undoesEdits) return schema;
   const { attributes } = schema;
   return {
     ...schema,

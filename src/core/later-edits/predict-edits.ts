@@ -49,10 +49,12 @@ const readSource = async (path: string): Promise<Buffer | undefined> =>
 /** Returns the SHA-256 of a content after the edits. Returns undefined if an edit fails or would change the result again. */
 export function predictEditedHash(delivered: Buffer, edits: readonly LaterEdit[]): string | undefined {
   const steps = edits.map(toEditStep).filter((step) => (step?.amends ?? "content") === "content");
-  const apply = (content: Buffer | undefined, step: (typeof steps)[number]) =>
-    content && step?.kind.occupies.editedFile && applyEdit(step.kind, step.object, content);
+  const apply = (content: Buffer | undefined, step: (typeof steps)[number]) => {
+    if (content === undefined || step?.kind.occupies.editedFile === undefined) return undefined;
+    return applyEdit(step.kind, step.object, content);
+  };
   const edited = steps.reduce(apply, delivered);
-  return edited && steps.every((step) => apply(edited, step)?.equals(edited))
-    ? computeSha256(edited)
-    : undefined;
+  if (edited === undefined) return undefined;
+  const isStable = steps.every((step) => apply(edited, step)?.equals(edited));
+  return isStable ? computeSha256(edited) : undefined;
 }
