@@ -36,14 +36,9 @@ interface ConfirmedForecasts<C> {
  * @param changes all planned changes in dependency order, with shared objects already marked as kept
  */
 export function confirmForecasts<C extends Change>(changes: readonly C[]): ConfirmedForecasts<C> {
-  const [idle, failing] = [new Set<C>(), new Map<C, readonly Diagnostic[]>()];
-  const isOpen = (change: C) =>
-    (!deletesObject(change) && mayApplyNothing(change)) ||
-    change.deferredErrors ||
-    change.removalErrors ||
-    change.decision.forecast?.outcome === "up_to_date_without" ||
-    change.decision.removalObstacles?.length;
-  if (!changes.some(isOpen)) return { idle, failing, blocked: new Set() };
+  const idle = new Set<C>();
+  const failing = new Map<C, readonly Diagnostic[]>();
+  if (!changes.some(hasOpenForecast)) return { idle, failing, blocked: new Set() };
   const removals = new Map(changes.filter(deletesObject).map((change) => [change, toRemoval(change)]));
   const applies = new Map(changes.filter(appliesObject).map((change) => [change, toApply(change)]));
   const possible = new RunChanges([...removals.values(), ...applies.values()]);
@@ -65,17 +60,26 @@ export function confirmForecasts<C extends Change>(changes: readonly C[]): Confi
   for (const change of changes) {
     const { removalErrors, deferredErrors = [] } = change;
     const removal = removals.get(change);
-    const errors = [
-      ...(removalErrors && removal && run.on(removal.host).changesBefore(removal, []) === "no"
-        ? removalErrors
-        : []),
-      ...deferredErrors
-        .flatMap((deferred) => confirmError(run, applies.get(change) ?? toApply(change), deferred) ?? [])
-        .map((error): Diagnostic => ({ ...error, severity: "error" })),
-    ];
+    const errors: Diagnostic[] = [];
+    if (removalErrors !== undefined && removal !== undefined) {
+      const followsChange = run.on(removal.host).changesBefore(removal, []) !== "no";
+      if (!followsChange) errors.push(...removalErrors);
+    }
+    for (const deferred of deferredErrors) {
+      const error = confirmError(run, applies.get(change) ?? toApply(change), deferred);
+      if (error !== undefined) errors.push({ ...error, severity: "error" });
+    }
     if (errors.length > 0) failing.set(change, errors);
   }
   return { idle, failing, blocked };
+}
+
+/** Checks whether the outcome of a change depends on the other changes of the run. */
+function hasOpenForecast(change: Change): boolean {
+  if (!deletesObject(change) && mayApplyNothing(change)) return true;
+  if (change.deferredErrors !== undefined || change.removalErrors !== undefined) return true;
+  const { forecast, removalObstacles = [] } = change.decision;
+  return forecast?.outcome === "up_to_date_without" || removalObstacles.length > 0;
 }
 
 const deletesBefore = (run: RunChanges, step: InstanceTransition, path: string): Answer =>
@@ -123,7 +127,8 @@ function confirmError(
   // A step on another host can start a server or publish a file that this step needs.
   if (deferred.dependsOn.some((key) => key.length === 0) && run.followsAnyChange(step)) return undefined;
   const { dependsOn, needsRepair } = deferred;
-  return (needsRepair ? run.mayRepair(step, dependsOn) : run.mayAffect(step, dependsOn)) ? undefined : error;
+  const mayBeResolved = needsRepair ? run.mayRepair(step, dependsOn) : run.mayAffect(step, dependsOn);
+  return mayBeResolved ? undefined : error;
 }
 
 /** The reasons for which a change counts even without an operation, because its handlers must run (rule C5). */
@@ -146,5 +151,6 @@ function mayApplyNothing(change: Change): boolean {
   const { action } = change.decision;
   if (action === "none" || kinds.get(change.type)?.role !== "step") return false;
   if (hasOverridingReason(change)) return false;
-  return appliesObject(change) ? isUpToDate(change.decision) : isNull(change.after) || renewsRevision(change);
+  if (appliesObject(change)) return isUpToDate(change.decision);
+  return isNull(change.after) || renewsRevision(change);
 }

@@ -62,7 +62,8 @@ export function diffEditsInSequence<C extends Change & Verdict>(
   const diffs = new Map<C, FileDiff[]>();
   for (const { change, file } of edits)
     if (leavesPrior(change) || byFile.get(file)!.length > 1) diffs.set(change, []);
-  const [edited, privateFiles] = [new Map<string, TextFile>(), new Set<string>()];
+  const edited = new Map<string, TextFile>();
+  const privateFiles = new Set<string>();
   for (const { change, isRemoval, kind, object, file, current, getOperations } of edits) {
     if (!diffs.has(change)) continue;
     const facts = edited.get(file) ?? current;
@@ -82,7 +83,7 @@ export function diffEditsInSequence<C extends Change & Verdict>(
       // Only the diff that creates a file reflects the mode that the file gets.
       if (diff.hidden === "private") privateFiles.add(file);
       const visible = privateFiles.has(file) ? hideFileDiff(diff, "private") : diff;
-      diffs.get(change)!.push({ ...visible, ...(isRemoval && { isRemoval }) });
+      diffs.get(change)!.push(isRemoval ? { ...visible, isRemoval } : visible);
     }
   }
   return diffs;

@@ -35,7 +35,8 @@ export async function forecastRemoval(
   if (!isSupported && kind.occupies.reach !== "paths") return undefined;
   const found = await context.facts.read(session, kind, plainObject(prior), "plan_removal");
   const isUnsafe = found.state === "unreadable" && found.cause === "unsafe-path";
-  if (!isUnsafe && !(isSupported && found.state === "present")) return undefined;
+  const isPredictable = isSupported && found.state === "present";
+  if (!isUnsafe && !isPredictable) return undefined;
   const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
   const operations = buildDeleteOperations(kind, {
     prior: applied,

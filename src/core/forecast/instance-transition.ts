@@ -50,7 +50,10 @@ export function toApply<C extends PlacedChange>(change: C): InstanceTransition<C
     before,
   );
   return {
-    ...{ change, claims, host: findHost(type, after), order: getOrder(change) },
+    change,
+    claims,
+    host: findHost(type, after),
+    order: getOrder(change),
     stored: decision.action === "none" ? claims : getExtent(type, before, { realNames }).claims,
     reach: decision.reach ?? reach,
     isCertain: !hasUnknownCondition(after),
@@ -67,7 +70,10 @@ export function toRemoval<C extends PlacedChange>(change: C): InstanceTransition
   // A directory is deleted with its contents, unless the plan lists them as obstacles.
   const emptied = decision.removalObstacles ? [] : stored.filter((claim) => hasFileType(claim, "directory"));
   return {
-    ...{ change, stored, claims: [], host: findHost(type, before) },
+    change,
+    stored,
+    claims: [],
+    host: findHost(type, before),
     // A step that is disabled in place removes its object at its own position. Any other deletion comes first or last.
     order: getScheduledAction(decision) === "update" ? getOrder(change) : undefined,
     runsFirst: isDeletedFirst(change),
@@ -125,12 +131,11 @@ export function getDeclaredReach(
 export const isEnabledObject = (object: Value): boolean => !isNull(object) && !wasSkipped(getFields(object));
 
 /** Checks whether an old object is deleted before the creates and updates of the run. */
-const isDeletedFirst = ({
-  decision: { action, createFirst, removesFirst, reasons },
-}: PlannedObjectChange): boolean =>
-  action === "replace" || removesFirst
-    ? createFirst !== true
-    : action === "delete" && !reasons.some(({ kind }) => kind === "deposed");
+function isDeletedFirst({ decision }: PlannedObjectChange): boolean {
+  const { action, createFirst, removesFirst, reasons } = decision;
+  if (action === "replace" || removesFirst) return createFirst !== true;
+  return action === "delete" && !reasons.some(({ kind }) => kind === "deposed");
+}
 
 /** Checks whether a change removes an object, runs an action or has operations on the host as it is now. */
 export function mayModifyHost(change: PlannedObjectChange): boolean {

@@ -31,9 +31,12 @@ export class RunChanges {
 
   add(transition: InstanceTransition): void {
     const { host, change, stored, claims, reach } = transition;
-    for (const changes of host === undefined ? this.#byHost.values() : [this.on(host)])
-      changes.add(transition);
-    if (host === undefined) this.#anywhere.push(transition);
+    if (host === undefined) {
+      for (const changes of this.#byHost.values()) changes.add(transition);
+      this.#anywhere.push(transition);
+    } else {
+      this.on(host).add(transition);
+    }
     this.#changedHosts.add(host);
     const variant = JSON.stringify([
       reach.changes,
