@@ -30,9 +30,11 @@ export function withFreezeWarning<Response extends { readonly diagnostics: reado
   login?: Value,
 ): Response {
   const { machines, engine, walk } = context;
-  const session = machines.freezes.size > 0 && findSession(context, login ?? getSshBlock(object));
-  const freeze = session && machines.freezes.get(session);
-  if (!freeze) return response;
+  if (machines.freezes.size === 0) return response;
+  const session = findSession(context, login ?? getSshBlock(object));
+  if (session === undefined) return response;
+  const freeze = machines.freezes.get(session);
+  if (freeze === undefined) return response;
   const name = `${isDelegated(object) ? "The run_on target " : ""}${session.login.host}`;
   // The other engines remove duplicates themselves.
   if (engine === "standalone" && walk.isRepeatedWarning(`frozen ${name}`)) return response;

@@ -77,16 +77,14 @@ export const hostWarning = (error: HostError): Diagnostic =>
  * Creates the error about a plan with changes on a host that an external engine can neither change nor leave out.
  * @param advice a sentence about how to change only the other hosts
  */
-export const unavailableHostError = (host: string, state: "down" | "frozen", advice: string): Diagnostic =>
-  errorDiagnostic(
-    "unavailable-host-has-changes",
-    `Plan has changes for a ${state === "down" ? "host that cannot be reached" : "frozen host"}`,
-    `The changes of ${host} would fail, and the engine would then leave the other hosts half-changed. ${advice}${
-      state === "down"
-        ? " If this run creates the machine, set the host's host_id to the machine's ID. If you are removing a machine that no longer exists, set CONN3X_FORGET_HOSTS to its address."
-        : ""
-    }`,
-  );
+export function unavailableHostError(host: string, state: "down" | "frozen", advice: string): Diagnostic {
+  const subject = state === "down" ? "host that cannot be reached" : "frozen host";
+  let detail = `The changes of ${host} would fail, and the engine would then leave the other hosts half-changed. ${advice}`;
+  if (state === "down")
+    detail +=
+      " If this run creates the machine, set the host's host_id to the machine's ID. If you are removing a machine that no longer exists, set CONN3X_FORGET_HOSTS to its address.";
+  return errorDiagnostic("unavailable-host-has-changes", `Plan has changes for a ${subject}`, detail);
+}
 
 const hostLevelCodes: ReadonlySet<string> = new Set([
   ...Object.values(titles).map(({ code }) => code),

@@ -3,9 +3,10 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Claim } from "../../model/claim.ts";
 import type { Path } from "../../values/path.ts";
+import type { ReportEntry } from "../../values/report-entry.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import type { ApplyRequest, ApplyResponse, PlanResponse } from "../provider.ts";
+import type { ApplyRequest, ApplyResponse, DeferredError, PlanResponse } from "../provider.ts";
 import { extractProgressLine } from "./progress-line.ts";
 import type { SecretMasker } from "./secret-masker.ts";
 
@@ -49,29 +50,39 @@ export function maskRequest(
 
 function maskMessages<R extends Messages>(secrets: SecretMasker, own: readonly string[], response: R): R {
   const { diagnostics, decision, deferredErrors, removalErrors, report } = response;
-  if (diagnostics.length === 0 && !(decision?.besides ?? deferredErrors ?? removalErrors ?? report))
-    return response;
-  return {
-    ...response,
-    diagnostics: secrets.hide(diagnostics, own),
-    ...(decision?.besides && {
-      decision: { ...decision, besides: decision.besides.map(secrets.createTextMask(own)) },
-    }),
-    ...(report && {
-      report: report.map(({ title, output }) => {
-        const mask = output && secrets.createOutputMask(own, output);
-        return { title: secrets.createTextMask(own)(title), ...(mask && { output: mask(output, false) }) };
-      }),
-    }),
-    ...(removalErrors && { removalErrors: secrets.hide(removalErrors, own) }),
-    ...(deferredErrors && {
-      deferredErrors: deferredErrors.map(({ error, ...conditions }) => ({
-        error: secrets.hide([error], own)[0]!,
-        ...conditions,
-        ...("explain" in conditions && {
-          explain: (claim: Claim) => secrets.createTextMask(own)(conditions.explain!(claim)),
-        }),
-      })),
-    }),
-  };
+  const hasOtherMessages = (decision?.besides ?? deferredErrors ?? removalErrors ?? report) !== undefined;
+  if (diagnostics.length === 0 && !hasOtherMessages) return response;
+  let masked = { ...response, diagnostics: secrets.hide(diagnostics, own) };
+  if (decision?.besides) {
+    const besides = decision.besides.map(secrets.createTextMask(own));
+    masked = { ...masked, decision: { ...decision, besides } };
+  }
+  if (report) masked = { ...masked, report: report.map((entry) => maskReportEntry(secrets, own, entry)) };
+  if (removalErrors) masked = { ...masked, removalErrors: secrets.hide(removalErrors, own) };
+  if (deferredErrors)
+    masked = { ...masked, deferredErrors: deferredErrors.map((one) => maskDeferredError(secrets, own, one)) };
+  return masked;
+}
+
+/** Masks an entry of a report, and omits its output if that cannot be masked reliably. */
+function maskReportEntry(
+  secrets: SecretMasker,
+  own: readonly string[],
+  { title, output }: ReportEntry,
+): ReportEntry {
+  const masked = { title: secrets.createTextMask(own)(title) };
+  if (!output) return masked;
+  const mask = secrets.createOutputMask(own, output);
+  return mask === undefined ? masked : { ...masked, output: mask(output, false) };
+}
+
+function maskDeferredError(
+  secrets: SecretMasker,
+  own: readonly string[],
+  deferred: DeferredError,
+): DeferredError {
+  const error = secrets.hide([deferred.error], own)[0]!;
+  if (!("explain" in deferred)) return { ...deferred, error };
+  const explain = (claim: Claim) => secrets.createTextMask(own)(deferred.explain!(claim));
+  return { ...deferred, error, explain };
 }

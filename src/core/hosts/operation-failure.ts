@@ -53,12 +53,11 @@ export function operationFailure(
   advice: string | undefined,
 ): InstanceFailure {
   const ownerAdvice = findUnknownOwnerAdvice(shown.join("\n"));
-  const hints = [
-    ...(advice === undefined ? [] : [advice]),
-    ...(shown.some(isNotPermitted) ? [immutableFileAdvice] : []),
-    // A user's command has no "owner" setting, so the advice applies only to built-in operations.
-    ...(ownerAdvice === undefined || operation.subject !== undefined ? [] : [ownerAdvice]),
-  ];
+  const hints: string[] = [];
+  if (advice !== undefined) hints.push(advice);
+  if (shown.some(isNotPermitted)) hints.push(immutableFileAdvice);
+  // A user's command has no "owner" setting, so the advice applies only to built-in operations.
+  if (ownerAdvice !== undefined && operation.subject === undefined) hints.push(ownerAdvice);
   const error = operationError({ host: login.host, ...operation, status, output: shown, advice: hints });
   return new InstanceFailure(withFailureCause(error, cause));
 }

@@ -34,7 +34,8 @@ function maskUnwrapped(text: string, mask: OutputMask): string {
 
 /** Masks the secrets in a text, and also the start of a secret at its end if that has at least `minLength` characters. */
 function maskWithEnd(text: string, mask: OutputMask, minLength: number): string {
-  const [whole, cut] = [mask(text, false), mask(text, true)];
+  const whole = mask(text, false);
+  const cut = mask(text, true);
   const kept = cut.slice(0, -placeholder.length);
   return whole.startsWith(kept) && whole.length - kept.length < minLength ? whole : cut;
 }

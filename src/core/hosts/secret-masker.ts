@@ -126,7 +126,8 @@ export function createSecretMasker(
       if (diagnostics.length === 0) return diagnostics;
       const redact = createTextMask(own);
       return diagnostics.map((diagnostic) => {
-        const [summary, detail] = [redact(diagnostic.summary), maskLogins(redact(diagnostic.detail))];
+        const summary = redact(diagnostic.summary);
+        const detail = maskLogins(redact(diagnostic.detail));
         const isClean = summary === diagnostic.summary && detail === diagnostic.detail;
         const masked = isClean ? diagnostic : { ...diagnostic, summary, detail };
         return maskShortReason(masked, (text) => maskLogins(redact(text)));
