@@ -39,10 +39,10 @@ export function addPathProblems(
 ): PlanCheckResult {
   const deferred = run.isCertain ? paths.flatMap((path) => deferNeeds(path, run)) : [];
   const refused = paths.find(({ refusal }) => refusal !== undefined);
-  if (refused === undefined)
-    return deferred.length === 0
-      ? result
-      : { ...result, deferredErrors: [...(result.deferredErrors ?? []), ...deferred] };
+  if (refused === undefined) {
+    if (deferred.length === 0) return result;
+    return { ...result, deferredErrors: [...(result.deferredErrors ?? []), ...deferred] };
+  }
   const { path, realPath } = refused;
   const error = unsafePathError(refused.refusal!);
   const keys = [path, realPath ?? path].map((one) => propertyKey(pathKey(posix.resolve(one)), "access"));
@@ -99,16 +99,18 @@ function listNeeds(
 const withDeclaredTargets = (path: string, plannedClaims: PlannedClaims): readonly string[] => [
   path,
   ...plannedClaims("path").flatMap(({ key, value }) => {
-    const link = getProperty(key) === "target" && getKeyPath(key);
-    return link && value !== undefined && `${path}/`.startsWith(`${link}/`)
-      ? posix.resolve(link, "..", value + path.slice(link.length))
-      : [];
+    if (getProperty(key) !== "target" || value === undefined) return [];
+    const link = getKeyPath(key);
+    if (!link || !`${path}/`.startsWith(`${link}/`)) return [];
+    return posix.resolve(link, "..", value + path.slice(link.length));
   }),
 ];
 
 function explain({ key, value }: Claim, { userSetting }: CheckedPath): string {
   const type = getProperty(key) === "writing group" ? "group" : "user";
-  const [who, name] = getProperty(key) === "mode" ? ["every user", "*"] : [`the ${type} ${value}`, value];
+  const isForEveryone = getProperty(key) === "mode";
+  const who = isForEveryone ? "every user" : `the ${type} ${value}`;
+  const name = isForEveryone ? "*" : value;
   const remedy =
     userSetting !== undefined && getProperty(key) === "owner"
       ? `Set ${userSetting} = "${name}"`

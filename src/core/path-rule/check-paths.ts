@@ -30,11 +30,8 @@ export const checkPaths = (
       if (found.state === "present") {
         const { path, shownAs = path } = declared;
         const { refusal } = found.facts;
-        return {
-          ...declared,
-          ...found.facts,
-          ...(refusal?.startsWith(`${path} `) && { refusal: shownAs + refusal.slice(path.length) }),
-        };
+        if (!refusal?.startsWith(`${path} `)) return { ...declared, ...found.facts };
+        return { ...declared, ...found.facts, refusal: shownAs + refusal.slice(path.length) };
       }
       return {
         ...declared,

@@ -19,8 +19,8 @@ interface DecidedStep {
 /** Returns the operations of a step, or a refusal instead. An update that leaves its object alone is never refused. */
 export function enforcePathRule(step: DecidedStep, paths: readonly CheckedPath[]): readonly Operation[] {
   const { kind, operations, isNew, keepsRevision } = step;
-  if (!isNew && operations.length === 0 && (keepsRevision || isObservable(kind.schema)) && !isLiveRead(kind))
-    return operations;
+  const isUnchanged = !isNew && operations.length === 0 && (keepsRevision || isObservable(kind.schema));
+  if (isUnchanged && !isLiveRead(kind)) return operations;
   const refusal = findRefusal(paths) ?? findUncheckedObject(step, paths);
   return refusal === undefined ? operations : [asRefusal(unsafePathError(refusal))];
 }

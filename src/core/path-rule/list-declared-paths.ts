@@ -56,22 +56,27 @@ const listRoles = memoize((block: BlockSchema) =>
 function listInBlock(block: BlockSchema, settings: PlainObject, follows: boolean): readonly DeclaredPath[] {
   const read = (name: string) => settings[name] ?? block.attributes[name]?.default ?? null;
   const own = listRoles(block).flatMap(([setting, hostPath]) => {
-    const [value, user] = [read(setting), (hostPath.user && read(hostPath.user)) ?? ""];
+    const value = read(setting);
+    const user = hostPath.user === undefined ? "" : (read(hostPath.user) ?? "");
     if (value === null || typeof user !== "string" || hasUnknown(value)) return [];
     const worksOn = hostPath.worksOn === undefined ? "" : read(hostPath.worksOn);
     if (typeof worksOn !== "string") return [];
     const userSetting = user === "" && !hostPath.guarded ? hostPath.user : undefined;
+    const hasUserSetting = userSetting !== undefined && userSetting in block.attributes;
     return (hostPath.select?.(value, settings) ?? listElements(value))
       .filter((path): path is string => typeof path === "string" && path.startsWith("/"))
-      .map((path) => ({
-        path,
-        setting,
-        user,
-        ...(userSetting !== undefined && userSetting in block.attributes && { userSetting }),
-        ...(typeof value === "string" && path.startsWith(posix.join(value, "/")) && { shownAs: value }),
-        ...(worksOn !== "" && { worksOn }),
-        check: chooseCheck(hostPath, follows || path !== value),
-      }));
+      .map((path) => {
+        const isBelowValue = typeof value === "string" && path.startsWith(posix.join(value, "/"));
+        return {
+          path,
+          setting,
+          user,
+          ...(hasUserSetting && { userSetting }),
+          ...(isBelowValue && { shownAs: value }),
+          ...(worksOn !== "" && { worksOn }),
+          check: chooseCheck(hostPath, follows || path !== value),
+        };
+      });
   });
   const nested = Object.entries(block.blocks).flatMap(([name, inner]) =>
     [settings[name]]

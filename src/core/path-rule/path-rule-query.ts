@@ -62,5 +62,6 @@ function parseVerdict(check: string, [outcome, path = "", output = ""]: readonly
   const { text, cause } = takeCauseLines(output);
   // A guarded operation meets any other obstacle itself, and its kind has the better advice.
   if (cause !== "unsafe-path" && isGuarded({ check })) return { isBlocked: true };
-  return { refusal: text.trim(), ...(path !== "" && { realPath: path }) };
+  const refusal = text.trim();
+  return path === "" ? { refusal } : { refusal, realPath: path };
 }
