@@ -52,9 +52,9 @@ export function createKeyedMutex(): KeyedMutex {
       const result = earlier.some(Boolean) ? Promise.all(earlier).then(work) : (async () => work())();
       for (const key of held) {
         const before = queues.get(key);
-        const all: Promise<unknown> = Promise.allSettled([before?.all, result]).then(
-          () => queues.get(key)?.all === all && queues.delete(key),
-        );
+        const all: Promise<unknown> = Promise.allSettled([before?.all, result]).then(() => {
+          if (queues.get(key)?.all === all) queues.delete(key);
+        });
         queues.set(key, { all, exclusive: keys.has(key) ? all : before?.exclusive });
       }
       return result;

@@ -209,8 +209,11 @@ export function createProvider({
       validate(providerBlock, config, validateBlock(providerBlock, config, [])),
     configure(config, onMissingSecret) {
       secrets.register(providerBlock, config);
-      for (const one of children(getFields(config)?.get("circuit_secrets") ?? nullValue(config.type)))
-        (typeof one.data === "string" ? registerSecrets : registerDocumentValues)(collectStrings(one));
+      const circuitSecrets = getFields(config)?.get("circuit_secrets") ?? nullValue(config.type);
+      for (const secret of children(circuitSecrets)) {
+        if (typeof secret.data === "string") registerSecrets(collectStrings(secret));
+        else registerDocumentValues(collectStrings(secret));
+      }
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       context.walk = new EngineWalk(getApplyPhase);
       context.localTrees.clear();

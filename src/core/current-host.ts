@@ -33,18 +33,18 @@ export function planOnCurrentHost(context: ProviderContext, request: PlanRequest
     getFields(request.config)?.get("when")?.data === false
       ? checking.then((response) => planDisabling(context, request, response))
       : checking;
-  if (context.engine === "embedded")
+  if (context.engine === "embedded") {
     // This engine refreshes all stored instances first, so they need no identity unless two of their addresses coincide.
-    return isNull(request.prior) || isNull(request.config) || context.machines.hasAliases()
-      ? withMachine(context, request, planning)
-      : planning;
+    const needsIdentity = isNull(request.prior) || isNull(request.config) || context.machines.hasAliases();
+    return needsIdentity ? withMachine(context, request, planning) : planning;
+  }
   return withMachine(context, request, planning).then(async (response) => {
     if (!isNull(request.config)) context.walk.removals.recordPlanned(request.prior, response.planned);
     // An external engine refreshes at the stored address, so only the plan shows that an address is still configured.
     const session = findSession(context, getSshBlock(request.config));
-    const duplicate =
-      session && context.machines.isIdentified(session) && (await context.machines.register(session));
-    return prependDiagnostics(warnAboutAddressChange(context, request).concat(duplicate || []), response);
+    const isIdentified = session !== undefined && context.machines.isIdentified(session);
+    const duplicate = isIdentified ? await context.machines.register(session) : undefined;
+    return prependDiagnostics(warnAboutAddressChange(context, request).concat(duplicate ?? []), response);
   });
 }
 
@@ -89,11 +89,10 @@ async function planRemoval(context: ProviderContext, request: PlanRequest): Prom
     );
   const keeps = context.engine === "embedded" ? undefined : context.walk.removals.findKeepReason(type, prior);
   // When Conn3x runs the engine, it decides whether to keep the object once the plan is complete.
-  if (keeps === "module_kept")
-    return planResource(context, {
-      ...(context.engine === "standalone" ? abandon(context, request, "module_kept") : request),
-      forgets: true,
-    });
+  if (keeps === "module_kept") {
+    const kept = context.engine === "standalone" ? abandon(context, request, "module_kept") : request;
+    return planResource(context, { ...kept, forgets: true });
+  }
   if (keeps === "host_replaced") return planResource(context, abandon(context, request, "host_replaced"));
   const warning = await findGoneHost(context, login ?? getSshBlock(prior));
   if (warning !== undefined)
@@ -110,15 +109,16 @@ async function planWithCorrection(context: ProviderContext, request: PlanRequest
   if (correction === undefined) return planResource(context, request);
   context.walk.setCorrection(request, correction);
   const { refreshed, isMissing, unverified, diagnostics } = correction;
-  const response = await planResource(context, {
-    ...request,
-    ...(refreshed && {
+  let corrected = request;
+  if (refreshed)
+    corrected = {
+      ...corrected,
       prior: refreshed.state,
       priorPrivate: refreshed.private,
       login: getSshBlock(config)!,
-    }),
-    ...(isMissing && { isMissing }),
-  });
+    };
+  if (isMissing) corrected = { ...corrected, isMissing };
+  const response = await planResource(context, corrected);
   return prependDiagnostics(
     unverified && response.decision.action === "none" ? [unverified] : diagnostics,
     response,

@@ -50,13 +50,9 @@ export function withPlain(schema: ResourceSchema, object: Value, plain: PlainObj
   return rebuild(object, (value, step) => {
     const name = "attribute" in step ? step.attribute : "";
     const attribute = schema.attributes[name];
-    if (
-      attribute === undefined ||
-      plain[name] === value.data ||
-      isDeepStrictEqual(plain[name], plainField(value, name))
-    )
-      return value;
-    return fromPlain(plain[name], attribute.type);
+    if (attribute === undefined) return value;
+    const isUnchanged = plain[name] === value.data || isDeepStrictEqual(plain[name], plainField(value, name));
+    return isUnchanged ? value : fromPlain(plain[name], attribute.type);
   });
 }
 

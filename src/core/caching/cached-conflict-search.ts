@@ -14,8 +14,10 @@ type HostSearch = (instances: readonly DeclaredInstance[]) => readonly Diagnosti
 export function cacheConflictSearch(search: HostSearch): HostSearch {
   if (!isCachingEnabled()) return search;
   const searches = new RecentResults<readonly DeclaredInstance[], boolean>(areEquivalent);
-  return (here) =>
-    searches.get(String(here.length), here, () => search(here).length > 0) ? search(here) : [];
+  return (here) => {
+    const hasConflicts = searches.get(String(here.length), here, () => search(here).length > 0);
+    return hasConflicts ? search(here) : [];
+  };
 }
 
 const areEquivalent = (first: readonly DeclaredInstance[], second: readonly DeclaredInstance[]): boolean =>

@@ -70,7 +70,10 @@ export function decideOnce(
     (isNull(prior) || (haveSameField("ssh", config, prior) && haveSameField("revision", prior, lastApplied)));
   if (!isCacheable) return decide();
   let own: PlannedValuesAndAction | undefined;
-  const outcome = cache.get(getSettingsGroup(kind, config), key, () => (own = decide()));
+  const outcome = cache.get(getSettingsGroup(kind, config), key, () => {
+    own = decide();
+    return own;
+  });
   if (own !== undefined) return own;
   const { decision, diagnostics } = outcome;
   const planned = decision.action === "none" ? prior : moveToInstance(kind, outcome.planned, key.input);

@@ -31,8 +31,8 @@ export function haveSameSettings(a: Value, b: Value): boolean {
   const others = CompactEntries.from(second);
   for (let i = 0; i < names.length; i++) {
     const other = others.layout === layout ? others.slots[i] : others.get(names[i]!);
-    if (values[i] !== other && (other === undefined || !isSameSetting(names[i]!, values[i]!, other)))
-      return false;
+    if (values[i] === other) continue;
+    if (other === undefined || !isSameSetting(names[i]!, values[i]!, other)) return false;
   }
   return true;
 }

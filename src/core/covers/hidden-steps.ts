@@ -15,13 +15,15 @@ export function findHiddenSteps(changes: readonly Change[]): readonly Diagnostic
   const byHost = Map.groupBy(changes, ({ type, after }) => findHost(type, after));
   return mounts.flatMap((mount) =>
     byHost.get(mount.host)!.flatMap((change) => {
-      const [step, { decision, subject }] = [toApply(change), mount.change];
+      const step = toApply(change);
+      const { decision, subject } = mount.change;
       const lost = step.claims.filter(
         ({ key, setting }) =>
           change.wanted?.has(setting) && getProperty(key) !== "type" && !includesKey(decision.covers!, key),
       );
-      const cover = precedes(step, mount) && findCoveringKey(decision.covers!, lost);
-      if (!cover) return [];
+      if (!precedes(step, mount)) return [];
+      const cover = findCoveringKey(decision.covers!, lost);
+      if (cover === undefined) return [];
       const name = stepName(subject);
       const detail = `${displayName(change.subject)} runs before the mount on ${getKeyPath(cover)}, which will hide its result. Move that step after the mount.`;
       return warningDiagnostic("mount-hides-step", "Mount hides an earlier step", detail, {

@@ -5,7 +5,7 @@
 
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findCoveringKey } from "../../model/covers.ts";
-import { getKeyPath, includesKey, pathKey } from "../../model/key.ts";
+import { getKeyPath, includesKey, type Key, pathKey } from "../../model/key.ts";
 import { creationKey, encloses, isWrite, listObjects, mayChangeKey } from "../../model/transition.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
@@ -51,15 +51,14 @@ export function findPendingCover(
   // An external engine does not plan a removal again during the apply, so the two plans of the step would differ.
   const unmounts = (one: PlacedChange) =>
     context.engine === "embedded" && mayCover(one.type) && removesObject(one) === "yes" && deletesObject(one);
-  const covers = [
-    ...listCompletedChanges(context, planned).flatMap((one) => [
-      ...(one.decision.covers && counts(one) ? one.decision.covers : []),
-      ...(unmounts(one) ? listCovers(one.type, one.before) : []),
-    ]),
-    ...removals.flatMap(({ type, object }) =>
-      findHost(type, object) === findHost(kind.type, planned) ? listCovers(type, object) : [],
-    ),
-  ];
+  const covers: Key[] = [];
+  for (const change of listCompletedChanges(context, planned)) {
+    if (change.decision.covers && counts(change)) covers.push(...change.decision.covers);
+    if (unmounts(change)) covers.push(...listCovers(change.type, change.before));
+  }
+  for (const { type, object } of removals) {
+    if (findHost(type, object) === findHost(kind.type, planned)) covers.push(...listCovers(type, object));
+  }
   const key = findCoveringKey(covers, listClaims(kind, planned));
   return key && getKeyPath(key);
 }
@@ -106,12 +105,7 @@ export function assertKeepsUnseenFiles(
   const { kind, desired, progress } = work;
   const { cover } = work.plannedData;
   if (cover === undefined || found.state !== "present" || operations.length === 0) return;
-  const destroys =
-    kind.occupies.editedFile === undefined &&
-    (isDeclaredAbsent(desired) ||
-      operations.some((one) => one.do === "put" && !one.isNew) ||
-      kind.occupies.displaces?.(toReadRequest(kind, desired, found.facts)).length);
-  if (!destroys) return;
+  if (!destroysContent(work, found.facts, operations)) return;
   const problem = `${formatId(kind, desired)} already has other content on the file system at ${cover}, which the plan could not read.`;
   if (!mayStemFromRun(work, cover))
     throw new InstanceFailure(
@@ -124,6 +118,19 @@ export function assertKeepsUnseenFiles(
   const detail = `${problem} Conn3x replaces that content, because an earlier step of this run may have created it.`;
   if (!progress.warnings.some((one) => one.code === "unplanned-content"))
     progress.note(warningDiagnostic("unplanned-content", "Content found after a change of mounts", detail));
+}
+
+/** Checks whether a step deletes or overwrites the content that it has found. */
+function destroysContent(
+  { kind, desired }: DecodedStep,
+  facts: unknown,
+  operations: readonly Operation[],
+): boolean {
+  if (kind.occupies.editedFile !== undefined) return false;
+  if (isDeclaredAbsent(desired)) return true;
+  if (operations.some((one) => one.do === "put" && !one.isNew)) return true;
+  const displaced = kind.occupies.displaces?.(toReadRequest(kind, desired, facts)) ?? [];
+  return displaced.length > 0;
 }
 
 function mayStemFromRun(work: DecodedStep, cover: string): boolean {

@@ -21,7 +21,8 @@ const changesInPlace = ({ decision }: Change): boolean => getScheduledAction(dec
 /** Returns a later step below the mount point that a change may unmount at its own position, if there is one. */
 export function findStepBelow(mount: Change, changes: readonly Change[]): Change | undefined {
   if (!mayCover(mount.type) || !changesInPlace(mount) || !deletesObject(mount)) return undefined;
-  const [covers, host] = [listCovers(mount.type, mount.before), findHost(mount.type, mount.before)];
+  const covers = listCovers(mount.type, mount.before);
+  const host = findHost(mount.type, mount.before);
   return changes.find((step) => {
     const object = changesInPlace(step) ? step.before : step.after;
     return (

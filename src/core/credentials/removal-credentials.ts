@@ -35,21 +35,21 @@ export async function withRemovalCredentials(
   if (action !== "delete" && action !== "replace" && !isSkipped) return unchanged;
   if (request.forgets || isLeftAlone(context, kind, request)) return unchanged;
   // The deletion that is part of a replacement is a separate request without a configuration.
-  const instance = { prior, private: priorPrivate, ...(isSkipped && { config }) };
+  const instance = isSkipped ? { prior, private: priorPrivate, config } : { prior, private: priorPrivate };
   const restored = await restoreCredentials(context, kind, instance, "delete");
   const isRequired = restored.missing.length > 0 && !isDeclaredAbsent(plainObject(prior));
+  const completed = { ...request, prior: restored.object };
   return {
-    request: { ...request, prior: restored.object, ...(restored.isIncomplete && { forgets: true }) },
+    request: restored.isIncomplete ? { ...completed, forgets: true } : completed,
     errors: isRequired ? [undeletableError(kind, restored)] : [],
   };
 }
 
-const isLeftAlone = (context: ProviderContext, kind: Kind, request: PlanRequest): boolean =>
-  kind.role === "action"
-    ? !isBeforeAction(request.prior) || findReasonNotToRun(context, request) !== undefined
-    : getKeepReason(
-        kind,
-        plainObject(request.prior),
-        decodePrivate(kind.schema, request.priorPrivate),
-        request.config,
-      ) !== undefined;
+function isLeftAlone(context: ProviderContext, kind: Kind, request: PlanRequest): boolean {
+  const { prior, priorPrivate, config } = request;
+  if (kind.role === "action")
+    return !isBeforeAction(prior) || findReasonNotToRun(context, request) !== undefined;
+  return (
+    getKeepReason(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate), config) !== undefined
+  );
+}

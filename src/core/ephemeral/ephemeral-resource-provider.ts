@@ -83,7 +83,8 @@ export function createEphemeralResourceProvider(
       if (invalid.length > 0) return { diagnostics: invalid };
       const schema = ephemeralResourceSchemas.get(type)!;
       const { attributes, problem, release } = await read(type, plainObject(config));
-      const handle = String(++count);
+      count++;
+      const handle = String(count);
       if (release !== undefined) releases.set(handle, release);
       if (attributes === undefined)
         return {
@@ -102,7 +103,8 @@ export function createEphemeralResourceProvider(
 }
 
 function decryptFile(type: string, settings: PlainObject): SecretReading {
-  const [path, directory] = [settings.path as string, process.cwd()];
+  const path = settings.path as string;
+  const directory = process.cwd();
   const encoding = (settings.encoding ?? "text") as ContentEncoding;
   try {
     if (type === "conn3x_sops")

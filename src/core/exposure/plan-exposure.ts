@@ -77,16 +77,14 @@ export function checkExposure(
     file && isExposed(file, operations) ? file.error : findStepExposure(kind, object, found, step.stored);
   if (error === undefined || found.state === "unreadable") return { diagnostics: [] };
   const warning: Diagnostic = { ...error, severity: "warning" };
-  // Another refusal, such as a missing program, hides the operations that would follow it.
-  const writes =
-    operations?.some((one) => one.do === (file ? "put" : "refuse")) ?? (file && file.mode === undefined);
-  const isCertain = writes && !(object.when instanceof Unknown);
+  const isCertain = triggersExposure(file, operations) && !(object.when instanceof Unknown);
   if (error !== file?.error || !step.hasOthers) return { diagnostics: [isCertain ? error : warning] };
 
   const paths = [file.path, found.realNames?.[file.path] ?? file.path];
   const claims = getRunContext(context, session).plannedClaims!("path");
   const restricting = paths.flatMap(withAncestors).flatMap((path) => {
-    const [key, bit] = [propertyKey(pathKey(path), "mode"), paths.includes(path) ? 0o004 : 0o001];
+    const key = propertyKey(pathKey(path), "mode");
+    const bit = paths.includes(path) ? 0o004 : 0o001;
     const clears = (mode: string) => ((parseModeChange(mode)?.(bit, bit === 0o001) ?? 0) & bit) === 0;
     return claims.some((one) => isSameKey(one.key, key) && clears(one.value ?? "")) ? [key] : [];
   });
@@ -94,14 +92,22 @@ export function checkExposure(
   if (!isCertain) return { diagnostics };
   // The deletion key covers the steps whose effect on the file is not declared, such as packages and commands.
   const own = pathKey(paths[1]!);
-  const dependsOn = [
-    ...restricting,
-    deletionKey(own),
-    ...(file.mode === undefined ? [creationKey(own)] : []),
-  ];
+  const dependsOn = [...restricting, deletionKey(own)];
+  if (file.mode === undefined) dependsOn.push(creationKey(own));
   if (context.engine !== "standalone") return { diagnostics, deferredErrors: [{ error, dependsOn }] };
   // Plain OpenTofu has no review of the whole plan, but it has planned all earlier steps by now.
   const earlier = listCompletedChanges(context, step.config).flatMap(toEarlierTransitions);
   const mayChange = earlier.some((one) => dependsOn.some((key) => mayChangeKey(one, key)));
   return { diagnostics: mayChange ? diagnostics : [error] };
+}
+
+/** Checks whether the apply writes the exposed file, or refuses the step if the kind reports the exposure itself. */
+function triggersExposure(
+  file: FileExposure | undefined,
+  operations: readonly Operation[] | undefined,
+): boolean {
+  if (operations === undefined) return file !== undefined && file.mode === undefined;
+  if (file !== undefined) return operations.some((one) => one.do === "put");
+  // Another refusal, such as a missing program, hides the operations that would follow it.
+  return operations.some((one) => one.do === "refuse");
 }

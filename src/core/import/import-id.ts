@@ -53,13 +53,11 @@ export function parseCircuitImportId(
 }
 
 /** Returns the identity in an import ID that names no host. Returns undefined for any other form. */
-export const parseHostlessImportId = (id: string): string | undefined =>
-  id === "" ||
-  parseIdentityImportId(id) !== undefined ||
-  /^\w+:\/\//.test(id) ||
-  parseCircuitImportId(id) !== undefined
-    ? undefined
-    : withLeadingSlash(id);
+export function parseHostlessImportId(id: string): string | undefined {
+  if (id === "" || parseIdentityImportId(id) !== undefined) return undefined;
+  const namesHost = /^\w+:\/\//.test(id) || parseCircuitImportId(id) !== undefined;
+  return namesHost ? undefined : withLeadingSlash(id);
+}
 
 /** Converts a resource identity to an import ID. The result is the same before and after an engine's type conversion. */
 export function formatIdentityImportId(identity: PlainObject): string {

@@ -16,7 +16,8 @@ const encoded =
 function describeFirst(value: Value): string | undefined {
   const { data } = value;
   if (typeof data === "string") {
-    const [, error, file, line] = (data.includes(unevaluatedKey) && encoded.exec(data)) || [];
+    if (!data.includes(unevaluatedKey)) return undefined;
+    const [, error, file, line] = encoded.exec(data) ?? [];
     return error && `${file}:${line}: ${error.replace(/\\?\n\s*\\?/g, " ").replaceAll('\\"', '"')}`;
   }
   if (isUnevaluated(value)) return describeUnevaluated(value);
