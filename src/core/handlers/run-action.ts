@@ -150,15 +150,11 @@ async function decideAction(
     isRestart: mustStart || service?.isRestart,
   };
   const verification = listVerification(handler);
-  const whole = isJustStarted ? [] : kind.run(runRequest);
-  // A step that has just started the service has confirmed that with a new login.
-  const load = runRequest.started
-    ? undefined
-    : findNetworkLoad(session, settings, whole, restore.changedServices);
   const mayOverlap =
-    request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers() && !load;
-  const parts = mayOverlap && !isJustStarted ? kind.runInParts?.(runRequest) : undefined;
-  const { run, watch } = parts ?? { run: whole, watch: [] };
+    request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers();
+  const { run, watch, load } = isJustStarted
+    ? noOperations
+    : buildOperations(handler, runRequest, mayOverlap);
 
   // That restores the files of a killed run, which the next check then reports.
   if (load) await rollBackAbandoned(handler);
@@ -173,6 +169,31 @@ async function decideAction(
     return skipped("the service already runs with the restored files");
   const skipReason = isJustStarted ? "the service was just started" : undefined;
   return { run, watch, probe, isRestart: runRequest.isRestart ?? true, mustStart, skipReason, load };
+}
+
+type BuiltOperations = Pick<ActionOperations, "run" | "watch" | "load">;
+
+const noOperations: BuiltOperations = { run: [], watch: [], load: undefined };
+
+/**
+ * Builds the operations of an action. An action that runs under the rollback timer is never split.
+ *
+ * @param mayOverlap whether the next handler may start while this one watches its service
+ */
+function buildOperations(
+  { session, kind, settings, restore }: ActionRun,
+  request: Parameters<ActionKind["run"]>[0],
+  mayOverlap: boolean,
+): BuiltOperations {
+  const findLoad = (operations: readonly Operation[]): NetworkLoad | undefined => {
+    // A step that has just started the service has confirmed that with a new login.
+    if (request.started) return undefined;
+    return findNetworkLoad(session, settings, operations, restore.changedServices);
+  };
+  const parts = mayOverlap ? kind.runInParts?.(request) : undefined;
+  if (parts !== undefined && findLoad(parts.run) === undefined) return { ...parts, load: undefined };
+  const run = kind.run(request);
+  return { run, watch: [], load: findLoad(run) };
 }
 
 async function check(
