@@ -213,7 +213,6 @@ export async function buildCli(directory, version, plugins = []) {
       ...bundleOptions(version),
       entryPoints: {
         "conn3x-analyzer": "src/analyzers/loaders/script-host.ts",
-        "conn3x-typescript": "src/analyzers/loaders/typescript-hooks.ts",
         "conn3x-cel": "src/analyzers/loaders/cel-library.ts",
         "conn3x-charsets": "node_modules/iconv-lite/lib/index.js",
       },

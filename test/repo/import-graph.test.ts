@@ -403,7 +403,7 @@ const readGate = "src/platform/files/read-regular.ts";
 /** These read standard input, system files or Conn3x's own files, or they do not run with `-untrusted`. */
 const ungatedReaders = [
   "provider/adapters/engine-command.ts",
-  "src/analyzers/loaders/typescript-hooks.ts",
+  "src/analyzers/loaders/import-typescript.ts",
   "src/cli/commands/fmt.ts",
   "src/cli/commands/state.ts",
   "src/cli/plugins/new.ts",

@@ -2,12 +2,12 @@
  * @module The entry point of the child process that runs a script analyzer. It sends the analyzer's rules to the
  * parent, and then responds to each request with violations.
  */
-import { registerHooks } from "node:module";
-import { join, relative } from "node:path";
+import { relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import * as v from "valibot";
 import type { Rule } from "../analyzer.ts";
 import { type AnalysisRequest, AnalyzerError, runRules } from "../loaded-analyzer.ts";
+import { importTypeScript } from "./import-typescript.ts";
 import { validateRules } from "./validation.ts";
 
 export type ScriptAnalyzerResponse<T> = { readonly result: T } | { readonly failure: string };
@@ -39,8 +39,8 @@ async function respond(work: () => Promise<unknown>): Promise<void> {
 }
 
 async function loadRules(file: string): Promise<readonly Rule[]> {
-  if (file.endsWith("ts")) registerHooks(require(join(__dirname, "conn3x-typescript.cjs")));
-  const loaded = await import(pathToFileURL(file).href);
+  const url = pathToFileURL(file).href;
+  const loaded = file.endsWith("ts") ? await importTypeScript(url) : await import(url);
   const callable = v.optional(v.function("a function"));
   // When tsc compiles a module to CommonJS, the default export is nested one level deeper.
   const exported = loaded.default?.default ?? loaded.default ?? loaded;

@@ -26,7 +26,13 @@ const maxOutputLength = 2000;
  * @throws AnalyzerError if the script fails to load
  */
 export async function loadScriptAnalyzer(file: string, signal: AbortSignal): Promise<LoadedAnalyzer> {
-  const child = startProgram(process.execPath, [join(__dirname, "conn3x-analyzer.cjs"), resolve(file)], {
+  // The warning about `stripTypeScriptTypes` would be shown as the output of a failed analyzer.
+  const args = [
+    "--disable-warning=ExperimentalWarning",
+    join(__dirname, "conn3x-analyzer.cjs"),
+    resolve(file),
+  ];
+  const child = startProgram(process.execPath, args, {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
     env: { PATH: process.env.PATH },
     serialization: "advanced",

@@ -136,7 +136,10 @@ test(
 test("reports a failing code analyzer as an error that names the analyzer", slow, async () => {
   const faults = {
     "throws.ts": [`import { f } from "./lib/f.js";\n${rule("analyze: f")}`, "Error: no 0 (lib/f.ts:3)"],
-    "syntax.ts": ["const = 1", "syntax.ts: Unexpected token (1:7)"],
+    "syntax.ts": ["const = 1", "(syntax.ts:1)"],
+    "enum.ts": ["\nenum E { a }", "(enum.ts:2)\n\nNode.js only removes types"],
+    "api.ts": ['import { Analyzer } from "conn3x/analyzer";', 'only types. Import types with "import type"'],
+    "type.ts": ['import { E } from "./lib/f";', `export named 'E'. Import types with "import type"`],
     "exits.mjs": [
       rule('analyze() { console.log("bye"); process.exit(0) }'),
       "status 0 before it returned a result.\n\nLast output of the analyzer:\nbye",
@@ -145,12 +148,16 @@ test("reports a failing code analyzer as an error that names the analyzer", slow
     "lies.mjs": [rule('analyze: () => [{ message: "m", address: "a.b" }]'), 'invalid "address" field'],
     "empty.cjs": ["module.exports = {}", 'non-empty "rules" list'],
   } as const;
-  write("lib/f.ts", "enum E { a }\nexport function f(): never {\n  throw new Error(`no ${E.a}`);\n}");
+  write(
+    "lib/f.ts",
+    "export type E = 0;\nexport function f(): never {\n  throw new Error(`no ${0 as E}`);\n}",
+  );
   for (const [name, [text]] of Object.entries(faults)) write(name, text);
   site.write(`${site.circuit}analyzer "hangs" {\nsource = "hangs.mjs"\ntimeout = 0.2\n}\n`);
   const { status, stdout } = await conn3x(`lint -json -analyzer=${Object.keys(faults).join()}`);
   const { complete, diagnostics } = JSON.parse(stdout);
   expect([status, complete]).toEqual([1, false]);
+  expect(stdout).not.toContain("ExperimentalWarning");
   for (const [name, [, detail]] of Object.entries(faults))
     expect(diagnostics).toContainEqual(
       expect.objectContaining({
