@@ -26,7 +26,6 @@ import {
   toEngineSubject,
 } from "../container/engine.ts";
 import type { InspectedContainer, InspectedImage } from "../container/facts.ts";
-import composeLibrary from "./compose.sh";
 import {
   getProjectPaths,
   getProjectTexts,
@@ -34,6 +33,7 @@ import {
   type ProjectTexts,
   renderProject,
 } from "./project-files.ts";
+import composeLibrary from "./run-compose.sh";
 import type { ComposeSettings } from "./schema.ts";
 
 /** The relevant fields of a service in the output of `compose config`. */
