@@ -64,7 +64,10 @@ function convertCompatible(value: Value, type: Type): ConversionResult {
     return { value: convertNullOrUnknown(value, type) };
   // Converting to an object with optional attributes would silently give their defaults.
   if (isUnevaluated(value))
-    return { error: `an inventory variable is not evaluated (${describeUnevaluated(value)})`, path: [] };
+    return {
+      error: `an inventory variable is not evaluated (${describeUnevaluated(value).description})`,
+      path: [],
+    };
   if (type.kind === "list" && isSetOfUnknownSize(value)) {
     const target = resultType(value.type, type);
     return { value: withMarks(unknownValue(target, { notNull: true }), value.marks ?? []) };

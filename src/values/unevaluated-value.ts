@@ -1,6 +1,6 @@
 /**
  * @module Recognises the object that replaces an inventory value whose Jinja template cannot be evaluated while the
- * inventory is read: `{ conn3x_unevaluated = { template, file, line, error, vaulted, seal } }`.
+ * inventory is read: `{ conn3x_unevaluated = { template, file, line, error, reason, vaulted, seal } }`.
  */
 import { isEntries } from "./compact-entries.ts";
 import { memoize } from "./memoize.ts";
@@ -56,9 +56,26 @@ const hasUnevaluatedPart = memoize((type: Extract<Type, { kind: "object" | "tupl
       Object.values(type.attributes).some(mayContainUnevaluated),
 );
 
-/** Returns `FILE:LINE: ERROR` for an unevaluated inventory value. The template is left out, because it may be secret. */
-export function describeUnevaluated(value: Value): string {
+/**
+ * Why a value is not evaluated: its inventory is not trusted, only Jinja can represent it, or its evaluation has failed.
+ */
+export type UnevaluatedReason = "untrusted" | "jinja_only" | "failed";
+
+/** The details of an unevaluated inventory value for an error. The template is left out, because it may be secret. */
+export interface UnevaluatedDetails {
+  /** The location, the variable and the cause, without a final period. */
+  readonly description: string;
+  readonly reason: UnevaluatedReason;
+}
+
+/** Returns the details of an unevaluated inventory value. The description has the form `FILE:LINE: ERROR`. */
+export function describeUnevaluated(value: Value): UnevaluatedDetails {
   const read = (attribute: string): string =>
     String(getPath(value, [{ attribute: unevaluatedKey }, { attribute }])?.data);
-  return `${read("file")}${read("line") === "0" ? "" : `:${read("line")}`}: ${read("error")}`;
+  const location = read("line") === "0" ? read("file") : `${read("file")}:${read("line")}`;
+  return { description: `${location}: ${read("error")}`, reason: parseUnevaluatedReason(read("reason")) };
 }
+
+/** Converts the attribute `reason` of an unevaluated value. A configuration can build such an object with any string. */
+export const parseUnevaluatedReason = (text: string | undefined): UnevaluatedReason =>
+  text === "untrusted" || text === "jinja_only" ? text : "failed";

@@ -97,7 +97,7 @@ function explainUnevaluatedValue(json: Json): Diagnostic | undefined {
   if (!isTypeError || found === undefined) return undefined;
   const name = textAt(found, "traversal")?.replace(/^each\.value\.vars\b/, "host.vars");
   const description = `${name} contains Jinja that is not evaluated. If it comes from the output of an inventory command, check that trusted = true is set`;
-  return unevaluatedVariableError(description, {});
+  return unevaluatedVariableError({ description, reason: "failed" }, {});
 }
 
 /**

@@ -47,13 +47,14 @@ function convert(value: EvaluatedValue & object, depth: number): Value {
     return withMark(secret, "sensitive");
   }
   if (value instanceof UnevaluatedTemplate) {
-    const { template, error } = value;
+    const { template, error, reason } = value;
     const { location, isVaulted, isUntrusted } = template.origin;
     // Without a template, the Jinja functions report the error instead of evaluating the value.
     const details = {
       template: isUntrusted ? null : template.text,
       ...splitLocation(location),
       error,
+      reason,
       vaulted: isVaulted,
     };
     const entries = Object.entries(details).map(

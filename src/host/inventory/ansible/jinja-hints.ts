@@ -3,7 +3,6 @@
  * keys and has only one type of number. Each variable is present only if the host needs it.
  */
 
-import { jinjaOnlyReason } from "../../../diagnostics/unevaluated-variable.ts";
 import { JinjaError, type JinjaScalar, scanString, toPythonString } from "../../../lang/jinja/index.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { compareText } from "../../../values/set-order.ts";
@@ -123,7 +122,8 @@ function toJinjaValue(value: EvaluatedValue, origin: VariableOrigin): EvaluatedV
     : `{% set value = ${formatLiteral(value)} %}{{ value }}`;
   const literal = new UnevaluatedTemplate(
     new InventoryTemplate(text, origin),
-    `"${origin.variable}" ${jinjaOnlyReason}`,
+    `"${origin.variable}" has a value that only Jinja can represent`,
+    "jinja_only",
   );
   return containsSecret(value) ? new Secret(literal) : literal;
 }

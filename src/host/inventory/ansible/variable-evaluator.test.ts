@@ -37,7 +37,7 @@ const get = (value: Value, path: string): Value =>
     path.split(".").map((attribute) => ({ attribute })),
   )!;
 const getError = (value: Value, path: string): string =>
-  describeUnevaluated(findUnevaluated(get(value, path))!);
+  describeUnevaluated(findUnevaluated(get(value, path))!).description;
 
 test.each(["ansible_password", "hostvars.a.ansible_password"])("treats a copy of %s as a secret", (name) => {
   const variables = `ansible_password: hunter2\ncopy: "x{{ ${name} }}"\nother: "{{ copy }}"\n`;

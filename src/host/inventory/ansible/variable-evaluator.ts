@@ -4,7 +4,7 @@
  * A template that reads a name which the inventory does not define stays unevaluated, even under `default`, because a
  * fact or a role may define the name later.
  */
-import { untrustedJinjaReason } from "../../../diagnostics/unevaluated-variable.ts";
+
 import {
   evaluateString,
   type JinjaData,
@@ -14,6 +14,7 @@ import {
   omit,
   scanString,
 } from "../../../lang/jinja/index.ts";
+import type { UnevaluatedReason } from "../../../values/unevaluated-value.ts";
 import { Unknown } from "../../../values/value.ts";
 import { CachedResults, type Reads } from "./cached-results.ts";
 import { secretVariables } from "./connection-variables.ts";
@@ -38,10 +39,12 @@ export class UnevaluatedTemplate {
   readonly template: InventoryTemplate;
   /** The variable and the cause, without a final period. It contains nothing that is derived from vaulted data. */
   readonly error: string;
+  readonly reason: UnevaluatedReason;
 
-  constructor(template: InventoryTemplate, error: string) {
+  constructor(template: InventoryTemplate, error: string, reason: UnevaluatedReason) {
     this.template = template;
     this.error = error;
+    this.reason = reason;
   }
 }
 
@@ -85,6 +88,10 @@ interface Outcome<T> extends Trace {
 /** The maximum length of a chain of variables, which keeps the call stack small. */
 const maxDepth = 50;
 
+/** The cause and the next step for Jinja in the output of an inventory command. It follows the name of the variable. */
+const untrustedJinjaReason =
+  "contains Jinja, but the inventory is not trusted. If you trust everyone who can edit the inventory, set trusted = true where it is read. If the braces are literal text, mark the value as !unsafe in Ansible";
+
 const unknownSecret = new Secret(new Unknown());
 
 const needsEvaluation = createSearch((value) => value instanceof InventoryTemplate || value === encrypted);
@@ -121,9 +128,10 @@ export class VariableEvaluator {
     const result = this.#render(template, host, trace);
     if (!(result instanceof Failure)) return trace.isSecret ? new Secret(result) : result;
     if (result.reason === undefined) return unknownSecret;
-    const { variable, location } = result.source!.origin;
+    const { variable, location, isUntrusted } = result.source!.origin;
     const subject = result.source === template ? "" : `uses "${variable}" (${location}), which `;
-    return new UnevaluatedTemplate(template, `"${template.origin.variable}" ${subject}${result.reason}`);
+    const error = `"${template.origin.variable}" ${subject}${result.reason}`;
+    return new UnevaluatedTemplate(template, error, isUntrusted ? "untrusted" : "failed");
   }
 
   #render(template: InventoryTemplate, host: InventoryHost, trace: Trace): JinjaData | Failure {
