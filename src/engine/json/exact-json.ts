@@ -66,9 +66,6 @@ export const arrayJson = (texts: readonly string[]): string => `[${texts.join(",
 /** Serializes plain JavaScript data as JSON, with the same escaping as Go. */
 export const plainJson = (data: unknown): string => escapeLikeGo(JSON.stringify(data));
 
-export const toJsonFields = (data: object): Record<string, string> =>
-  Object.fromEntries(Object.entries(data).map(([name, value]) => [name, plainJson(value)]));
-
 /** Serializes plain data like {@link plainJson}, except that a function in it returns the JSON for its place. */
 export function mixedJson(data: unknown): string {
   if (typeof data === "function") return data();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseAddress } from "../../values/address.ts";
-import { instanceFields, modulesJson, sortInstances } from "./modules-json.ts";
+import { instanceData, modulesJson, sortInstances } from "./modules-json.ts";
 
 const place = (address: string) => ({ address, ...parseAddress(address)! });
 const naming = { urnOf: () => undefined, providerName: "example.com/acme/conn3x" };
@@ -46,8 +46,6 @@ test("sorts instances in the same order as OpenTofu", () => {
 });
 
 test("omits module_address for the root module", () => {
-  expect(instanceFields(place('conn3x_file.a["module.x"]'), naming).module_address).toBe(undefined);
-  expect(instanceFields(place('module.m[0].conn3x_file.a["k"]'), naming).module_address).toBe(
-    '"module.m[0]"',
-  );
+  expect(instanceData(place('conn3x_file.a["module.x"]'), naming).module_address).toBe(undefined);
+  expect(instanceData(place('module.m[0].conn3x_file.a["k"]'), naming).module_address).toBe("module.m[0]");
 });

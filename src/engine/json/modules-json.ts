@@ -11,7 +11,7 @@ import {
 import { compareText } from "../../values/set-order.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { compareKeys } from "../state/write-state.ts";
-import { arrayJson, objectJson, plainJson, toJsonFields } from "./exact-json.ts";
+import { arrayJson, objectJson, plainJson } from "./exact-json.ts";
 
 /** The fields that identify a resource instance. */
 export interface InstanceAddressFields {
@@ -45,21 +45,6 @@ export function instanceData(
     provider_name: providerName,
   };
 }
-
-/** Returns the fields of {@link instanceData} as JSON strings. */
-export const instanceFields = (
-  instance: InstanceAddressFields,
-  naming: InstanceNaming,
-): Record<string, string> => toJsonFields(instanceData(instance, naming));
-
-/**
- * Returns the URN (uniform resource name) of a resource instance as a JSON string, or undefined if it does not have
- * one.
- */
-export const urnJson = (address: string, urnOf: UrnResolver): string | undefined => {
-  const urn = urnOf(address);
-  return urn === undefined ? undefined : plainJson(urn);
-};
 
 const getModulePath = (address: string): InstanceAddress["modules"] =>
   address.startsWith("module.") ? (parseAddress(address)?.modules ?? []) : [];

@@ -18,23 +18,8 @@ import { getActionReason, getPlanActions, reasonData } from "./action-names.ts";
 import { classifyEffect } from "./change-effect.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";
-import {
-  arrayJson,
-  exactJson,
-  mixedJson,
-  objectJson,
-  plainJson,
-  toJsonData,
-  toJsonFields,
-} from "./exact-json.ts";
-import {
-  type InstanceNaming,
-  instanceData,
-  instanceFields,
-  modulesJson,
-  sortInstances,
-  urnJson,
-} from "./modules-json.ts";
+import { arrayJson, exactJson, mixedJson, objectJson, plainJson, toJsonData } from "./exact-json.ts";
+import { type InstanceNaming, instanceData, modulesJson, sortInstances } from "./modules-json.ts";
 import { outputChangesJson, plannedOutputsJson, priorOutputsJson } from "./plan-outputs-json.ts";
 import { findRelevantAttributes } from "./relevant-attributes.ts";
 import { type ConfigurationDeclarations, collectDeclarations } from "./resource-declarations.ts";
@@ -77,9 +62,9 @@ export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnRes
     applyable: String(planHasChanges(plan)),
     complete: String(!plan.isPartial),
     errored: "false",
-    conn3x: objectJson({
-      ...toJsonFields(runData(plan, configuration)),
-      left_out: listOf(sortInstances(listLeftOut(plan))),
+    conn3x: mixedJson({
+      ...runData(plan, configuration),
+      left_out: () => listOf(sortInstances(listLeftOut(plan))),
     }),
   });
 }
@@ -96,12 +81,12 @@ const sensitiveMaskJson = (change: PlannedChange, value: Value): string =>
   plainJson(sensitiveMask(value, getSchema(change)));
 
 const valueJson = (change: PlannedChange, naming: InstanceNaming): string =>
-  objectJson({
-    ...instanceFields(change, naming),
-    schema_version: String(getSchema(change)?.version ?? 0),
-    values: exactJson(change.after),
-    sensitive_values: sensitiveMaskJson(change, change.after),
-    urn: urnJson(change.address, naming.urnOf),
+  mixedJson({
+    ...instanceData(change, naming),
+    schema_version: getSchema(change)?.version ?? 0,
+    values: () => exactJson(change.after),
+    sensitive_values: () => sensitiveMaskJson(change, change.after),
+    urn: naming.urnOf(change.address),
   });
 
 /** Formats the `prior_state` field, which is the state after the refresh. */

@@ -11,13 +11,12 @@ import { escapeLikeGo, indentJson, jsonString } from "../state/json-layout.ts";
 import { type StateFile, type StateOutput, stateToolVersion } from "../state/state.ts";
 import { decodeStoredInstance, listStoredInstances, type StoredInstance } from "../state/stored-instances.ts";
 import { checksData } from "./checks-json.ts";
-import { exactJson, objectJson, plainJson } from "./exact-json.ts";
+import { exactJson, mixedJson, objectJson, plainJson } from "./exact-json.ts";
 import {
   type InstanceAddressFields,
   type InstanceNaming,
-  instanceFields,
+  instanceData,
   modulesJson,
-  urnJson,
 } from "./modules-json.ts";
 import { sensitiveMask } from "./value-mask.ts";
 
@@ -79,17 +78,19 @@ export const storedInstanceJson = (
   naming: InstanceNaming,
   {
     deposed,
-    ...texts
+    values,
+    sensitive_values,
   }: { readonly values: string; readonly sensitive_values: string; readonly deposed?: string | undefined },
 ): string =>
-  objectJson({
-    ...instanceFields(instanceName, naming),
-    schema_version: plainJson(stored.schemaVersion),
-    ...texts,
-    depends_on: dependenciesJson(stored.dependencies),
-    tainted: stored.tainted ? "true" : undefined,
-    deposed_key: deposed === undefined ? undefined : plainJson(deposed),
-    urn: urnJson(instanceName.address, naming.urnOf),
+  mixedJson({
+    ...instanceData(instanceName, naming),
+    schema_version: stored.schemaVersion,
+    values: () => values,
+    sensitive_values: () => sensitive_values,
+    depends_on: listShownDependencies(stored.dependencies),
+    tainted: stored.tainted ? true : undefined,
+    deposed_key: deposed,
+    urn: naming.urnOf(instanceName.address),
   });
 
 /**
@@ -115,7 +116,7 @@ function compactOutputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
 export const compactJson = (json: string): string => escapeLikeGo(json);
 
 /** Omits the barriers, which the document does not list either (rule C23). */
-function dependenciesJson(dependencies: readonly string[]) {
+function listShownDependencies(dependencies: readonly string[]): readonly string[] | undefined {
   const shown = dependencies.filter((address) => !isBarrierAddress(address));
-  return shown.length === 0 ? undefined : plainJson(shown);
+  return shown.length === 0 ? undefined : shown;
 }
