@@ -80,7 +80,7 @@ export async function surveyAccess(
   );
   if (isSearch)
     return {
-      routes: keyRoutes.filter((_, i) => fingerprints.includes(getKeyFingerprint(keys[i]!))).map(withExpiry),
+      routes: keyRoutes.filter(({ detail }) => fingerprints.includes(detail)).map(withExpiry),
       unlisted: keySources,
     };
   const passwords = listPasswords(facts)
