@@ -237,6 +237,7 @@ export {
 export { findPublicSecret, publicSettings, secretInFile } from "./text/secret-exposure.ts";
 export { switchUserFunctions } from "../../host/shell/users/switch-user.ts";
 export { mayInheritGroup } from "../../host/shell/walk/may-inherit-group.ts";
+export { hasSelinuxFunction } from "../../host/shell/walk/safe-walk.ts";
 export { pathRuleFunctions } from "../../host/shell/walk/path-rule.ts";
 export { validatedSource } from "./paths/file-write-settings.ts";
 export { editWriteSettings } from "./text/edit-settings.ts";

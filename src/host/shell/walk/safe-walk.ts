@@ -7,6 +7,7 @@ import { lines, raw, type Script, script } from "../script.ts";
 import { registerLibrary } from "../shared-script-fragments.ts";
 import accountsLibrary from "./accounts.sh";
 import ancestorsLibrary from "./ancestors.sh";
+import hasSelinuxLibrary from "./has-selinux.sh";
 import newDirectoryLibrary from "./new-directory.sh";
 import printErrorLibrary from "./print-error.sh";
 import safeWalkLibrary from "./safe-walk.sh";
@@ -14,6 +15,9 @@ import selinuxLabelsLibrary from "./selinux-labels.sh";
 import squattersLibrary from "./squatters.sh";
 import userLinksLibrary from "./user-links.sh";
 import writersLibrary from "./writers.sh";
+
+/** Defines the shell function `c3x_has_selinux`. {@link walkFunctions} includes it. */
+export const hasSelinuxFunction: Script = raw(hasSelinuxLibrary);
 
 /**
  * Defines the shell functions that change the working directory without following untrusted symlinks. The main ones are
@@ -28,6 +32,7 @@ export const walkFunctions: Script = registerLibrary(
     raw(ancestorsLibrary),
     raw(userLinksLibrary),
     raw(newDirectoryLibrary),
+    hasSelinuxFunction,
     raw(selinuxLabelsLibrary),
     raw(printErrorLibrary),
   ]),

@@ -2,10 +2,7 @@
 #
 # The kernel derives a new label from the parent directory, and a rename keeps it. restorecon needs the final path, which other
 # users could redirect, so the label is found with matchpathcon(8) and set through a relative name or a descriptor.
-
-# c3x_has_selinux
-# Succeeds if SELinux is enabled. It starts no process.
-c3x_has_selinux() { [ -e /sys/fs/selinux/enforce ]; }
+# Needs has-selinux.sh.
 
 # c3x_follows_policy
 # Succeeds if new objects in the working directory need the policy's label. Below a customizable type, such as that of a

@@ -1,5 +1,5 @@
-# Helper functions for applying a change to sshd's configuration and for rolling it back. Needs clone-file.sh, and sshd
-# must be in PATH.
+# Helper functions for applying a change to sshd's configuration and for rolling it back. Needs clone-file.sh and
+# has-selinux.sh, and sshd must be in PATH.
 
 # c3x_replace FILE COMMAND...
 # Replaces FILE atomically with the output of COMMAND. On failure, FILE is unchanged. Conn3x's regular file upload
@@ -37,7 +37,7 @@ c3x_restart() {
 # Fails with a message if SELinux is enforcing and nothing listens on a port. sshd still starts if it can bind another port.
 # The label is not queried, because semanage is slow and would delay the rollback.
 c3x_check_port_labels() {
-  [ -z "$c3x_image" ] && [ -e /sys/fs/selinux/enforce ] && grep -q 1 /sys/fs/selinux/enforce || return 0
+  [ -z "$c3x_image" ] && c3x_has_selinux && grep -q 1 /sys/fs/selinux/enforce || return 0
   for port do
     ! grep -qsi ":$(printf %04x "$port") 0*:0000 0A " /proc/net/tcp /proc/net/tcp6 || continue
     echo "sshd does not listen on port $port, and SELinux allows that only if the port has the label ssh_port_t." \

@@ -5,6 +5,7 @@
 
 import {
   cloneFile,
+  hasSelinuxFunction,
   lines,
   raw,
   type Script,
@@ -14,7 +15,12 @@ import {
 import { getListeningPorts, includeLine, mainFile, type SshdConfigLinesByPath } from "./config.ts";
 import changeLibrary from "./unconfirmed-change.sh";
 
-const functions = lines([script`PATH=$PATH:/usr/sbin:/sbin`, cloneFile, raw(changeLibrary)]);
+const functions = lines([
+  script`PATH=$PATH:/usr/sbin:/sbin`,
+  cloneFile,
+  hasSelinuxFunction,
+  raw(changeLibrary),
+]);
 
 /** Restarts sshd, or starts it if it has exited. The script fails if sshd rejects its configuration. */
 export const restartSshd: Script = lines([functions, raw("c3x_restart")]);

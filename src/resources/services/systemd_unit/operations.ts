@@ -4,6 +4,7 @@ import { posix } from "node:path";
 import {
   type Diagnostic,
   errorAt,
+  hasSelinuxFunction,
   lines,
   type Operation,
   script,
@@ -53,9 +54,9 @@ export function writeUnitFile(
   if (old.content !== undefined) return writeText(old, text, options);
   const directory = posix.dirname(path);
   // -Z sets the SELinux labels. Not every mkdir has that option.
-  const create = script`if [ -e /sys/fs/selinux/enforce ]; then mkdir -pZ -- ${directory}; else mkdir -p -- ${directory}; fi`;
+  const create = script`if c3x_has_selinux; then mkdir -pZ -- ${directory}; else mkdir -p -- ${directory}; fi`;
   return [
-    slowScript(`create ${directory}`, create),
+    slowScript(`create ${directory}`, lines([hasSelinuxFunction, create])),
     ...writeText(old, text, { ...options, mode: mode ?? "0644", owner: home.owner, group: home.group }),
   ];
 }
