@@ -10,8 +10,6 @@ import { findBlockedChanges } from "./blocked-changes.ts";
 import { createFinalStage, findSkipReason, isChanging, type RolloutStage } from "./rollout.ts";
 
 export class StageProgress {
-  /** The events of all stages so far. */
-  readonly events: Event[];
   /** The addresses of the instances that turned out to need no change. */
   readonly settled = new Set<string>();
   /** The reason for each change that has failed or must be skipped, by address. */
@@ -23,15 +21,36 @@ export class StageProgress {
   /** The skipped `after` actions. Their hosts count as failed, because they may be out of service. */
   readonly #inMaintenance: PlannedChange[] = [];
   readonly #reported = new Set<string>();
+  readonly #events: Event[] = [];
+  /** The addresses of the instances whose apply has failed. */
+  readonly #errored = new Set<string>();
+  /** The addresses of the instances whose deletion is complete. */
+  readonly #deleted = new Set<string>();
+  /** The addresses of the instances for which any other action is complete. */
+  readonly #applied = new Set<string>();
 
   constructor(plan: Plan, loaded: LoadedConfiguration, events: readonly Event[] = []) {
     this.#plan = plan;
     this.#loaded = loaded;
-    this.events = [...events];
+    for (const event of events) this.record(event);
+  }
+
+  /** The events of all stages so far. */
+  get events(): readonly Event[] {
+    return this.#events;
   }
 
   get hasFailed(): boolean {
     return this.#failed.length > 0;
+  }
+
+  /** Adds an event of the running stage. */
+  record(event: Event): void {
+    this.#events.push(event);
+    if (event.kind === "apply_errored") this.#errored.add(event.subject.address);
+    if (event.kind !== "apply_complete") return;
+    const completed = event.action === "delete" ? this.#deleted : this.#applied;
+    completed.add(event.subject.address);
   }
 
   /**
@@ -45,17 +64,14 @@ export class StageProgress {
     applied: readonly PlannedChange[],
     replace: readonly string[] = [],
   ): RolloutStage | undefined {
-    const errored = new Set(
-      this.events.flatMap((event) => (event.kind === "apply_errored" ? event.subject.address : [])),
-    );
-    const failed = applied.filter(({ address }) => errored.has(address) && !this.blocked.has(address));
+    const failed = applied.filter(({ address }) => this.#errored.has(address) && !this.blocked.has(address));
     if (failed.length === 0 || !failed.every(({ type }) => type.startsWith("conn3x_"))) return undefined;
     this.#failed.push(...failed);
     for (const { address } of failed) {
       this.blocked.set(address, `${address} failed`);
       this.#reported.add(address);
     }
-    const pending = this.#selectPending(applied).filter(({ address }) => !errored.has(address));
+    const pending = this.#selectPending(applied).filter(({ address }) => !this.#errored.has(address));
     return { ...createFinalStage(pending), replace };
   }
 
@@ -124,14 +140,9 @@ export class StageProgress {
     return (address) => pending.has(address);
   }
 
-  /** Returns a function that checks whether a change repeats one that has been made. A shared handler may run again. */
-  createRepetitionTest(): (change: PlannedChange) => boolean {
-    const done = new Set(
-      this.events.flatMap((event) =>
-        event.kind === "apply_complete" && event.action !== "delete" ? event.subject.address : [],
-      ),
-    );
-    return ({ address, decision, isShared }) => decision.action !== "none" && !isShared && done.has(address);
+  /** Checks whether a change repeats one that has been made. A shared handler may run again. */
+  isRepetition({ address, decision, isShared }: PlannedChange): boolean {
+    return decision.action !== "none" && !isShared && this.#applied.has(address);
   }
 
   #listOpen(): readonly PlannedChange[] {
@@ -139,15 +150,11 @@ export class StageProgress {
   }
 
   #selectPending(changes: readonly PlannedChange[]): readonly PlannedChange[] {
-    const done = new Set(
-      this.events.flatMap((event) =>
-        event.kind === "apply_complete" ? `${event.action === "delete"} ${event.subject.address}` : [],
-      ),
-    );
-    return changes.filter(
-      ({ address, decision: { action } }) =>
-        action !== "none" && !this.settled.has(address) && !done.has(`${action === "delete"} ${address}`),
-    );
+    return changes.filter(({ address, decision: { action } }) => {
+      if (action === "none" || this.settled.has(address)) return false;
+      const completed = action === "delete" ? this.#deleted : this.#applied;
+      return !completed.has(address);
+    });
   }
 }
 

@@ -64,7 +64,7 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
   const { plan, attempt, signal } = options;
   const progress = new StageProgress(plan, options.loaded, attempt?.events);
   const events: EventSink = (event) => {
-    progress.events.push(event);
+    progress.record(event);
     options.events(event);
   };
   const results = attempt ? [attempt.result] : [];
@@ -143,7 +143,7 @@ async function runStage(
   const empty = progress.listEmptyTargets([...stage.changes, ...dependencies]);
   let planned = await planStage(everything ? undefined : [...targets, ...empty], events, request);
   // A step that runs in every apply, such as one with `timestamp()`, must not run again on all hosts.
-  if (everything && planned.plan?.changes.some(progress.createRepetitionTest())) {
+  if (everything && planned.plan?.changes.some((change) => progress.isRepetition(change))) {
     const rest = plan.changes.filter((change) => !isChanging(change) || request.isPending(change.address));
     const own = toTargetAddresses(
       plan.changes.map(toAddressPair),
