@@ -1,12 +1,13 @@
 /**
- * Builds the release files described in docs/guides/install.md from `dist/`, for the platform of the running Node.js. It
- * does not publish them.
+ * Builds the release files described in docs/guides/install.md for the platform of the running Node.js. It does not
+ * publish them.
  *
- *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--vscode] [--crate-licences] [DIRECTORY]
+ *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--vscode] [--crate-licences] [--skip-build] [DIRECTORY]
  *
  * `--runtime` builds the provider for the platforms of the given Node.js distributions instead. `--sign` signs the
  * provider's checksums with a GnuPG key. `--vscode` also packages the VS Code extension, which downloads its dependencies.
  * `--crate-licences` downloads the licences for the native library in the worker's archive, which requires Cargo.
+ * `--skip-build` uses the existing `dist/`.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -51,6 +52,7 @@ try {
       sign: { type: "string" },
       vscode: { type: "boolean" },
       "crate-licences": { type: "boolean" },
+      "skip-build": { type: "boolean" },
     },
     allowPositionals: true,
   });
@@ -58,6 +60,9 @@ try {
   // The archive of the command always includes the running Node.js, so it is checked in any case.
   const running = readRuntime();
   const runtimes = values.runtime?.map((path) => readRuntime(resolveArgument(path))) ?? [running];
+  // The build takes minutes, so it starts only after the runtimes and their licences have been found.
+  if (!values["skip-build"])
+    execFileSync(process.execPath, [join(root, "scripts/build.mjs")], { stdio: "inherit" });
   await providerForRegistries(runtimes, values.sign);
   const tarball = npmTarball();
   const archive = archiveWithNode(tarball);

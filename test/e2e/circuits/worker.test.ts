@@ -91,7 +91,12 @@ circuit "app" {
 
     beforeAll(async () => {
       root = mkdtempSync(join(tmpdir(), "conn3x-worker-circuit-"));
-      await execute(process.execPath, join(repositoryRoot, "scripts/release/build.mjs"), root);
+      await execute(
+        process.execPath,
+        join(repositoryRoot, "scripts/release/build.mjs"),
+        "--skip-build",
+        root,
+      );
       await execute("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "operator");
       const { postgres, temporal } = servers;
       installer = createLabProject(root, lab.lab, {
