@@ -6,7 +6,7 @@
  * With `--check` it writes nothing, and fails if a generated file is out of date.
  */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -23,34 +23,31 @@ const targets = {
 const { check } = parseArgs({ options: { check: { type: "boolean" } } }).values;
 const root = join(import.meta.dirname, "..");
 const tools = join(root, "node_modules/.bin");
-const directory = mkdtempSync(join(tmpdir(), "conn3x-protobuf-"));
+using temporary = mkdtempDisposableSync(join(tmpdir(), "conn3x-protobuf-"));
+const directory = temporary.path;
 
-try {
-  // Buf compiles every .proto file below its working directory, so it runs on copies.
-  const sources = Object.keys(targets).map((source) => ({ source, name: source.split("/").at(-1) }));
-  for (const { source, name } of sources)
-    writeFileSync(join(directory, name), readFileSync(join(root, source)));
-  const plugin = {
-    local: join(tools, "protoc-gen-es"),
-    out: ".",
-    opt: ["target=ts", "erasable_syntax=true"],
-  };
-  const template = JSON.stringify({ version: "v2", plugins: [plugin] });
-  execFileSync(join(tools, "buf"), ["generate", "--template", template], {
-    cwd: directory,
-    stdio: "inherit",
-  });
+// Buf compiles every .proto file below its working directory, so it runs on copies.
+const sources = Object.keys(targets).map((source) => ({ source, name: source.split("/").at(-1) }));
+for (const { source, name } of sources)
+  writeFileSync(join(directory, name), readFileSync(join(root, source)));
+const plugin = {
+  local: join(tools, "protoc-gen-es"),
+  out: ".",
+  opt: ["target=ts", "erasable_syntax=true"],
+};
+const template = JSON.stringify({ version: "v2", plugins: [plugin] });
+execFileSync(join(tools, "buf"), ["generate", "--template", template], {
+  cwd: directory,
+  stdio: "inherit",
+});
 
-  for (const { source, name } of sources) {
-    const code = readFileSync(join(directory, name.replace(/\.proto$/, "_pb.ts")), "utf8");
-    const text = `/**\n * @module Generated from \`${source}\` by \`npm run protobuf\`. Do not edit.\n */\n${code}`;
-    const target = join(root, targets[source]);
-    if (!check) writeFileSync(target, text);
-    else if (readFileSync(target, "utf8") !== text) {
-      process.stderr.write(`${targets[source]} is out of date. Run "npm run protobuf".\n`);
-      process.exitCode = 1;
-    }
+for (const { source, name } of sources) {
+  const code = readFileSync(join(directory, name.replace(/\.proto$/, "_pb.ts")), "utf8");
+  const text = `/**\n * @module Generated from \`${source}\` by \`npm run protobuf\`. Do not edit.\n */\n${code}`;
+  const target = join(root, targets[source]);
+  if (!check) writeFileSync(target, text);
+  else if (readFileSync(target, "utf8") !== text) {
+    process.stderr.write(`${targets[source]} is out of date. Run "npm run protobuf".\n`);
+    process.exitCode = 1;
   }
-} finally {
-  rmSync(directory, { recursive: true, force: true });
 }

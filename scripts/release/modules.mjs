@@ -1,6 +1,6 @@
 /** Writes the archive of the ready-made circuits for a module registry. */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempDisposableSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -12,17 +12,14 @@ import { dirname, join } from "node:path";
  */
 export function writeModuleRelease(directory, version, files) {
   const name = `terraform-conn3x-circuits-${version}.tar.gz`;
-  const stage = mkdtempSync(join(tmpdir(), "conn3x-modules-"));
-  try {
-    for (const [path, text] of files) {
-      mkdirSync(dirname(join(stage, path)), { recursive: true });
-      writeFileSync(join(stage, path), text);
-    }
-    copyFileSync(join(import.meta.dirname, "../../LICENSE"), join(stage, "LICENSE"));
-    const options = ["--owner=0", "--group=0", "-C", stage];
-    execFileSync("tar", ["-czf", join(directory, name), ...options, ...readdirSync(stage)]);
-    return name;
-  } finally {
-    rmSync(stage, { recursive: true });
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "conn3x-modules-"));
+  const stage = temporary.path;
+  for (const [path, text] of files) {
+    mkdirSync(dirname(join(stage, path)), { recursive: true });
+    writeFileSync(join(stage, path), text);
   }
+  copyFileSync(join(import.meta.dirname, "../../LICENSE"), join(stage, "LICENSE"));
+  const options = ["--owner=0", "--group=0", "-C", stage];
+  execFileSync("tar", ["-czf", join(directory, name), ...options, ...readdirSync(stage)]);
+  return name;
 }

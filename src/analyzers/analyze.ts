@@ -14,7 +14,7 @@ import { defaultTimeout } from "./settings.ts";
 import { waitWithTimeout } from "./timeouts.ts";
 
 /** The analyzers (policy checks) that were loaded for one plan or apply. */
-export interface LoadedAnalyzers {
+export interface LoadedAnalyzers extends AsyncDisposable {
   /** The diagnostics for analyzers that failed to load. */
   readonly problems: readonly Diagnostic[];
   /**
@@ -67,6 +67,9 @@ export async function openAnalyzers(
     async close() {
       for (const end of abortControllers) end.abort();
       await Promise.all(opened.map(({ analyzer }) => analyzer.close?.()));
+    },
+    [Symbol.asyncDispose](this: LoadedAnalyzers) {
+      return this.close();
     },
   };
 }

@@ -28,6 +28,8 @@ async function main(argv: readonly string[]): Promise<void> {
   }
 }
 
-function reportDefect(error: unknown): void {
+function reportDefect(thrown: unknown): void {
+  // If a `using` block fails and so does its cleanup, the wrapper has no useful message.
+  const error = thrown instanceof SuppressedError ? thrown.error : thrown;
   process.stderr.write(formatUnexpectedError(error, process.env.CONN3X_TRACE === "1"));
 }

@@ -14,7 +14,7 @@ import { PluginSet } from "./plugin-set.ts";
 import { readSettings, resourcePrefix, settingsFile } from "./settings-file.ts";
 import { validateExportedKinds } from "./validate-resource-types.ts";
 
-export interface LoadedPlugins {
+export interface LoadedPlugins extends AsyncDisposable {
   /** The diagnostics from loading the plug-ins. The list is empty if `conn3x.json` does not exist. */
   readonly problems: readonly Diagnostic[];
   /**
@@ -55,6 +55,9 @@ export async function loadPlugins(
       if (!runs.delete(run) || runs.size > 0) return;
       pluginsByDirectory.delete(run.directory);
       await set.close();
+    },
+    [Symbol.asyncDispose](this: LoadedPlugins) {
+      return this.close();
     },
   };
 }

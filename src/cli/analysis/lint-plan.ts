@@ -28,17 +28,13 @@ export async function lintPlan(
     connect: createConnector(terminal),
   });
   if (plan === undefined) return createFailedAnalysis(problems.length > 0 ? problems : [interruptedError]);
-  const analyzers = await openAnalyzers(
+  await using analyzers = await openAnalyzers(
     { ...source, urnOf: createUrnResolver(engine.workspace()) },
     // A plain engine changes all hosts at once, so the limits for rollouts would reject most of its plans.
     { ...selection, defaults: [...builtInAnalyzers.keys()].filter((name) => name !== "rollout") },
   );
-  try {
-    const analysis = await analyzers.analyze(plan);
-    return { ...analysis, problems: [...analyzers.problems, ...analysis.problems] };
-  } finally {
-    await analyzers.close();
-  }
+  const analysis = await analyzers.analyze(plan);
+  return { ...analysis, problems: [...analyzers.problems, ...analysis.problems] };
 }
 
 const interruptedError = errorDiagnostic(

@@ -52,22 +52,18 @@ async function lintConfiguration(
   const invalid = diagnostics.filter((problem) => !isEmbeddedEngineLimit(problem));
   if (hasErrors(invalid)) return failWithErrors(invalid);
   const unevaluated = diagnostics.filter(isEmbeddedEngineLimit).map(warnAboutSkippedExpression);
-  const analyzers = await openAnalyzers(
+  await using analyzers = await openAnalyzers(
     { ...source, mode: "lint" },
     { ...selection, defaults: [...builtInAnalyzers.keys()] },
   );
-  try {
-    const analysis = await analyzers.analyze(plan);
-    const isEnforced = selection.names.length > 0 && selection.allowsOverrides !== true;
-    const skipped = isEnforced ? warnAboutSkippedBlocks(source.configuration) : [];
-    const shadowed = warnAboutShadowedFiles(source.configuration);
-    return {
-      ...analysis,
-      problems: [...analyzers.problems, ...analysis.problems, ...unevaluated, ...skipped, ...shadowed],
-    };
-  } finally {
-    await analyzers.close();
-  }
+  const analysis = await analyzers.analyze(plan);
+  const isEnforced = selection.names.length > 0 && selection.allowsOverrides !== true;
+  const skipped = isEnforced ? warnAboutSkippedBlocks(source.configuration) : [];
+  const shadowed = warnAboutShadowedFiles(source.configuration);
+  return {
+    ...analysis,
+    problems: [...analyzers.problems, ...analysis.problems, ...unevaluated, ...skipped, ...shadowed],
+  };
 }
 
 const warnAboutSkippedExpression = ({ range }: Diagnostic): Diagnostic =>

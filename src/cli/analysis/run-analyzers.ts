@@ -43,27 +43,23 @@ export async function withAnalyzers(
   // Overwrite the findings file first, so that a failed run does not leave the findings of an earlier run in place.
   const refusals = [...(await write(createFailedAnalysis([noPlanError])))];
   if (hasErrors(source.diagnostics)) return 1;
-  const analyzers = await openAnalyzers(source, selection);
-  try {
-    refusals.push(
-      ...(selection.names.length + configuration.analyzers.length === 0
-        ? [missingAnalyzerError]
-        : analyzers.problems),
-    );
-    view.report(refusals);
-    if (hasErrors(refusals)) return 1;
-    return await run(async ({ plan, interrupts: { signal } }) => {
-      const analysis = await analyzers.analyze(plan, signal);
-      await analyzers.close();
-      if (signal.aborted) return false;
-      const diagnostics = [...analysisDiagnostics(analysis), ...(await write(analysis))];
-      if (hasErrors(diagnostics) && !revealsSecret(analysis)) view.planned(plan);
-      view.report(hasErrors(diagnostics) ? [...diagnostics, planRejectedError(selection)] : diagnostics);
-      return !hasErrors(diagnostics);
-    }, analyzers.onPlanned);
-  } finally {
+  await using analyzers = await openAnalyzers(source, selection);
+  refusals.push(
+    ...(selection.names.length + configuration.analyzers.length === 0
+      ? [missingAnalyzerError]
+      : analyzers.problems),
+  );
+  view.report(refusals);
+  if (hasErrors(refusals)) return 1;
+  return await run(async ({ plan, interrupts: { signal } }) => {
+    const analysis = await analyzers.analyze(plan, signal);
     await analyzers.close();
-  }
+    if (signal.aborted) return false;
+    const diagnostics = [...analysisDiagnostics(analysis), ...(await write(analysis))];
+    if (hasErrors(diagnostics) && !revealsSecret(analysis)) view.planned(plan);
+    view.report(hasErrors(diagnostics) ? [...diagnostics, planRejectedError(selection)] : diagnostics);
+    return !hasErrors(diagnostics);
+  }, analyzers.onPlanned);
 }
 
 /** Checks whether the analysis found a plaintext secret. Printing such a plan would leak the secret into logs. */

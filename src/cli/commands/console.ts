@@ -31,20 +31,16 @@ async function evaluateLines(
   console: ExpressionConsole,
 ): Promise<ExitCode> {
   const live = process.stdin.isTTY === true;
-  const lines = createInterface({
+  using lines = createInterface({
     input: process.stdin,
     ...(live ? { output: process.stdout, prompt: "> " } : {}),
     terminal: live,
   });
   if (live) lines.prompt();
-  try {
-    for await (const line of lines) {
-      if (line.trim() === "exit" || line.trim() === "quit") return 0;
-      if (line.trim() !== "" && !evaluateLine(terminal, console, line) && !live) return 1;
-      if (live) lines.prompt();
-    }
-  } finally {
-    lines.close();
+  for await (const line of lines) {
+    if (line.trim() === "exit" || line.trim() === "quit") return 0;
+    if (line.trim() !== "" && !evaluateLine(terminal, console, line) && !live) return 1;
+    if (live) lines.prompt();
   }
   return 0;
 }

@@ -49,23 +49,19 @@ async function runSuite(
   const log = openHostLog(options, { report: view.report, err: terminal.err, hidesCommands: false });
   if (isLogProblem(log)) return createFailedResult([log]);
   const forceStop = new AbortController();
-  const interrupts = listenForInterrupts(terminal, async () => forceStop.abort());
+  using interrupts = listenForInterrupts(terminal, async () => forceStop.abort());
   interrupts.enter("acting");
-  try {
-    return await runTests(
-      {
-        filter: options.list("filter"),
-        variables: inputs,
-        keep: options.flag("keep"),
-        pool: { ...createWarningHandler(view.report), ...secrets, ...log },
-        signal: interrupts.signal,
-        forceSignal: forceStop.signal,
-      },
-      view,
-    );
-  } finally {
-    interrupts.close();
-  }
+  return await runTests(
+    {
+      filter: options.list("filter"),
+      variables: inputs,
+      keep: options.flag("keep"),
+      pool: { ...createWarningHandler(view.report), ...secrets, ...log },
+      signal: interrupts.signal,
+      forceSignal: forceStop.signal,
+    },
+    view,
+  );
 }
 
 const createFailedResult = (diagnostics: readonly Diagnostic[]): SuiteResult => ({

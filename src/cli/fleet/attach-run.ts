@@ -69,39 +69,35 @@ const attach = (context: CommandContext<FollowOption>, approver: Approver | unde
       const description = await describeWorkflow(temporal, context.args[0]!);
       const { run, zones } = description;
       const signer = await approver?.loadSigner();
-      const storage = await openDirectoryStorage(directory, run.workspace);
+      await using storage = await openDirectoryStorage(directory, run.workspace);
       const { objects } = storage;
-      try {
-        if (approver !== undefined && !mayBeApproved(description)) {
-          const { code, summary, detail } = await describeFailure(
-            { code: "run-not-awaiting-approval" },
-            run,
-            objects,
-          );
-          throw new BackendError(code, summary, detail);
-        }
-        const sign = (plan: string) =>
-          signApproval(signer!, run, plan, description.status.completedStages).catch(rethrowTrustError);
-        const workflow = new WorkflowRunHandle({ temporal, run, zones, storage, sign });
-        const handle: RunHandle = {
-          poll: () => workflow.poll(),
-          approve: async (plan) => (approver === undefined ? undefined : workflow.approve(plan)),
-          cancel: async () => {},
-          close: () => workflow.close(),
-        };
-        const request = await readBundledRequest(objects, run).catch(rethrowTrustError);
-        const project = { ...directory, variableOptions: [], statePath: undefined };
-        const { signal } = new AbortController();
-        const followed = await followRun({
-          ...{ handle, storage, request, project, signal },
-          events: view.events,
-          // A worker does this too, but only after a delay in which the schedules would count as outdated.
-          ...(approver && { onApplyFinished: ({ result }) => finishApply(objects, request, result) }),
-        });
-        return await showRun(followed, description, view, approver).finally(handle.close);
-      } finally {
-        await storage.close();
+      if (approver !== undefined && !mayBeApproved(description)) {
+        const { code, summary, detail } = await describeFailure(
+          { code: "run-not-awaiting-approval" },
+          run,
+          objects,
+        );
+        throw new BackendError(code, summary, detail);
       }
+      const sign = (plan: string) =>
+        signApproval(signer!, run, plan, description.status.completedStages).catch(rethrowTrustError);
+      const workflow = new WorkflowRunHandle({ temporal, run, zones, storage, sign });
+      const handle: RunHandle = {
+        poll: () => workflow.poll(),
+        approve: async (plan) => (approver === undefined ? undefined : workflow.approve(plan)),
+        cancel: async () => {},
+        close: () => workflow.close(),
+      };
+      const request = await readBundledRequest(objects, run).catch(rethrowTrustError);
+      const project = { ...directory, variableOptions: [], statePath: undefined };
+      const { signal } = new AbortController();
+      const followed = await followRun({
+        ...{ handle, storage, request, project, signal },
+        events: view.events,
+        // A worker does this too, but only after a delay in which the schedules would count as outdated.
+        ...(approver && { onApplyFinished: ({ result }) => finishApply(objects, request, result) }),
+      });
+      return await showRun(followed, description, view, approver).finally(handle.close);
     }).finally(view.close);
   });
 

@@ -33,19 +33,15 @@ export async function downloadGit(
   { url, ref }: GitPackage,
   pinned: string | undefined,
 ): Promise<Pick<GitDownload, "entries"> & { readonly commit: string }> {
-  const temporary = await makeRunDirectory();
-  try {
-    const download: GitDownload = {
-      directory: temporary.path,
-      count: createSizeLimit(),
-      entries: [],
-      repositories: 0,
-    };
-    const commit = await readRepository(url, pinned ?? ref ?? "HEAD", "", download);
-    return { commit, entries: download.entries };
-  } finally {
-    temporary.remove();
-  }
+  using temporary = await makeRunDirectory();
+  const download: GitDownload = {
+    directory: temporary.path,
+    count: createSizeLimit(),
+    entries: [],
+    repositories: 0,
+  };
+  const commit = await readRepository(url, pinned ?? ref ?? "HEAD", "", download);
+  return { commit, entries: download.entries };
 }
 
 /** Adds the files of a revision to the download, with `prefix` before their paths, and returns the commit ID. */

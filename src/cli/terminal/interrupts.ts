@@ -13,7 +13,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  */
 export type CommandPhase = "reading" | "prompting" | "acting" | "waiting";
 
-export interface InterruptController {
+export interface InterruptController extends Disposable {
   /** A signal that is aborted by the first interrupt. */
   readonly signal: AbortSignal;
   /**
@@ -86,9 +86,12 @@ export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<v
     enter: (next) => {
       phase = next;
     },
-    close: () => {
+    close() {
       for (const signal of signals) process.off(signal, onSignal);
       terminal.lost.removeEventListener("abort", onLost);
+    },
+    [Symbol.dispose]() {
+      this.close();
     },
   };
 }

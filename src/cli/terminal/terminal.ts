@@ -130,7 +130,7 @@ function canReadInput(): boolean {
 }
 
 async function promptForLine(question: string, signal?: AbortSignal): Promise<string | undefined> {
-  const lines = createInterface({ input: process.stdin, output: process.stdout });
+  using lines = createInterface({ input: process.stdin, output: process.stdout });
   // readline intercepts Ctrl-C, so raise the signal again for the run's interrupt handler.
   lines.on("SIGINT", () => process.kill(process.pid, "SIGINT"));
   const ended = new Promise<undefined>((resolve) => lines.once("close", () => resolve(undefined)));
@@ -139,7 +139,5 @@ async function promptForLine(question: string, signal?: AbortSignal): Promise<st
   } catch (error) {
     if (signal?.aborted) return undefined;
     throw error;
-  } finally {
-    lines.close();
   }
 }

@@ -379,12 +379,8 @@ async function editInstances(
 }
 
 async function forceUnlock(request: UnlockRequest): Promise<UnlockResult | undefined> {
-  const backend = await openSourceBackend(request);
+  await using backend = await openSourceBackend(request);
   if (!(await request.confirm(backend.name))) return undefined;
-  try {
-    const problem = await backend.forceUnlock(request.lockId);
-    return problem === undefined ? { diagnostics: [], unlocked: backend.name } : { diagnostics: [problem] };
-  } finally {
-    await backend.close();
-  }
+  const problem = await backend.forceUnlock(request.lockId);
+  return problem === undefined ? { diagnostics: [], unlocked: backend.name } : { diagnostics: [problem] };
 }

@@ -107,18 +107,14 @@ export async function withStateLock(
   { path, operation, lockTimeout }: StateEditOptions,
   work: (backend: StateBackend) => Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {
-  const backend = toBackend(path);
-  try {
-    const { lock, problem } = await backend.lock({ operation, timeout: lockTimeout });
-    if (lock === undefined) return [problem];
-    const reported = await catchBackendErrors(backend, work).catch(async (error: unknown) => {
-      await lock.release();
-      throw error;
-    });
-    return [...reported, ...(await lock.release())];
-  } finally {
-    await backend.close();
-  }
+  await using backend = toBackend(path);
+  const { lock, problem } = await backend.lock({ operation, timeout: lockTimeout });
+  if (lock === undefined) return [problem];
+  const reported = await catchBackendErrors(backend, work).catch(async (error: unknown) => {
+    await lock.release();
+    throw error;
+  });
+  return [...reported, ...(await lock.release())];
 }
 
 async function catchBackendErrors(

@@ -54,6 +54,9 @@ export function fileBackend(path: string): StateBackend {
     },
     write: ({ bytes }) => locked?.write(bytes) ?? replaceFile(path, bytes, { newFileMode: 0o600 }),
     close: async () => undefined,
+    [Symbol.asyncDispose]() {
+      return this.close();
+    },
   };
 }
 

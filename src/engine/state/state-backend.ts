@@ -14,7 +14,7 @@ import type { StateFileLockResult, StateLockParameters } from "./lock.ts";
 import type { ReadStateContentResult } from "./read-state-file.ts";
 
 /** A backend that stores one state, such as a local file or an HTTP server. */
-export interface StateBackend {
+export interface StateBackend extends AsyncDisposable {
   /** The name of the backend in messages: its file path, or its URL without credentials. */
   readonly name: string;
   /** The journal, which records each change until it is saved to the state. */

@@ -5,7 +5,7 @@ import type { StateBackend } from "../../engine/state/state-backend.ts";
  * The data of one workspace of a sharded configuration: the states of its shards, and the objects that runs exchange.
  * Everything is encrypted like the state. Every asynchronous method except `close` throws a `BackendError` on failure.
  */
-export interface FleetStorage {
+export interface FleetStorage extends AsyncDisposable {
   /** The location in messages, without credentials. */
   readonly name: string;
   /** The user's workspace. */

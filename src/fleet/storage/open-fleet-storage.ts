@@ -69,6 +69,9 @@ export async function openFleetStorage(
       for (const timer of timers) timer.abort("is no longer renewed, because the storage was closed.");
       await driver.close();
     },
+    [Symbol.asyncDispose](this: FleetStorage) {
+      return this.close();
+    },
   };
 }
 

@@ -102,5 +102,6 @@ export function connectMemoryStorage(data: MemoryData, beforeWrite: () => unknow
       return shards;
     },
     close: async () => {},
+    [Symbol.asyncDispose]: async () => {},
   };
 }

@@ -48,37 +48,33 @@ export async function verifySignature({
   const lines = await readAllowedSigners(signersPath);
   const encoded = armoredSignature.exec(signature)?.[1];
   if (encoded === undefined) return { problem: "It has no SSH signature." };
-  const directory = await makeRunDirectory();
-  try {
-    const signaturePath = join(directory.path, "signature");
-    await writeFile(signaturePath, signature);
-    const findPrincipals = (path: string) =>
-      runSshKeygen(["find-principals", "-s", signaturePath, "-f", path], "");
-    const first = await findPrincipals(signersPath);
-    if (!first.isSuccess)
-      return { problem: `Its key is not in ${signersPath}, or is not valid at this time (${first.reason}).` };
-    // `find-principals` stops at the first matching line, but a key can have other principals on later lines.
-    let output = first.stdout;
-    const candidates = selectCandidateLines(lines, Buffer.from(encoded, "base64"));
-    for (const line of candidates.length > 1 ? candidates : []) {
-      const linePath = join(directory.path, "line");
-      await writeFile(linePath, `${line}\n`);
-      output += (await findPrincipals(linePath)).stdout;
-    }
-    const principals = [...new Set(output.split("\n"))].filter((name) => /^[^!]/.test(name));
-    let reason = "the key has no principal";
-    for (const principal of principals) {
-      const namespace = signatureNamespaces[purpose];
-      const args = ["verify", "-n", namespace, "-I", principal, "-s", signaturePath, "-f", signersPath];
-      const result = await runSshKeygen(args, message);
-      const fingerprint = / key (SHA256:[A-Za-z0-9+/]+)\n$/.exec(result.stdout)?.[1];
-      if (result.isSuccess && fingerprint !== undefined) return { principal, principals, fingerprint };
-      reason = result.reason;
-    }
-    return { problem: `Its signature does not match, or its key may not sign ${purpose}s (${reason}).` };
-  } finally {
-    directory.remove();
+  using directory = await makeRunDirectory();
+  const signaturePath = join(directory.path, "signature");
+  await writeFile(signaturePath, signature);
+  const findPrincipals = (path: string) =>
+    runSshKeygen(["find-principals", "-s", signaturePath, "-f", path], "");
+  const first = await findPrincipals(signersPath);
+  if (!first.isSuccess)
+    return { problem: `Its key is not in ${signersPath}, or is not valid at this time (${first.reason}).` };
+  // `find-principals` stops at the first matching line, but a key can have other principals on later lines.
+  let output = first.stdout;
+  const candidates = selectCandidateLines(lines, Buffer.from(encoded, "base64"));
+  for (const line of candidates.length > 1 ? candidates : []) {
+    const linePath = join(directory.path, "line");
+    await writeFile(linePath, `${line}\n`);
+    output += (await findPrincipals(linePath)).stdout;
   }
+  const principals = [...new Set(output.split("\n"))].filter((name) => /^[^!]/.test(name));
+  let reason = "the key has no principal";
+  for (const principal of principals) {
+    const namespace = signatureNamespaces[purpose];
+    const args = ["verify", "-n", namespace, "-I", principal, "-s", signaturePath, "-f", signersPath];
+    const result = await runSshKeygen(args, message);
+    const fingerprint = / key (SHA256:[A-Za-z0-9+/]+)\n$/.exec(result.stdout)?.[1];
+    if (result.isSuccess && fingerprint !== undefined) return { principal, principals, fingerprint };
+    reason = result.reason;
+  }
+  return { problem: `Its signature does not match, or its key may not sign ${purpose}s (${reason}).` };
 }
 
 async function readAllowedSigners(path: string): Promise<readonly string[]> {

@@ -45,12 +45,8 @@ export async function readRegular(path: string): Promise<Buffer> {
  */
 export async function readLoginFile(path: string): Promise<Buffer> {
   applyReadFilter(path);
-  const file = await open(path, flags);
-  try {
-    return isNullDevice(await file.stat()) ? Buffer.alloc(0) : await file.readFile();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, flags);
+  return isNullDevice(await file.stat()) ? Buffer.alloc(0) : await file.readFile();
 }
 
 /** Returns the size of a regular file in bytes. It throws the same errors as {@link readRegular}. */

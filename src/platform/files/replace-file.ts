@@ -76,13 +76,11 @@ export const temporaryNamePattern = (name: string): RegExp =>
 
 /** Syncs a directory, so that created, renamed and removed entries survive a power failure. */
 export async function syncDirectory(path: string): Promise<void> {
-  const directory = await openDirectory(path);
+  await using directory = await openDirectory(path);
   try {
     await directory.sync();
   } catch (error) {
     // Some network file systems cannot sync directories, and offer no other way to make a rename durable.
     if (!["EINVAL", "ENOTSUP", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
-  } finally {
-    await directory.close();
   }
 }

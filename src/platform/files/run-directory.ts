@@ -10,7 +10,7 @@ import { grantAccess } from "./file-access-boundary.ts";
 import { hasProcessExited, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
 import { mkdtempSync, rmSync, writeFileSync } from "./write.ts";
 
-export interface RunDirectory {
+export interface RunDirectory extends Disposable {
   readonly path: string;
   /** Removes the directory. It is safe to call repeatedly and during process exit. */
   remove(): void;
@@ -67,7 +67,7 @@ function createRunDirectoryIn(parent: string, owner: string): RunDirectory {
   const remove = (): void => rmSync(path, { recursive: true, force: true });
   try {
     writeFileSync(join(path, ownerFile), owner);
-    return { path, remove };
+    return { path, remove, [Symbol.dispose]: remove };
   } catch (error) {
     remove();
     throw error;

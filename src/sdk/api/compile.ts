@@ -30,13 +30,9 @@ export async function compile({
   directory = ".",
   format = "hcl",
 }: CompileOptions = {}): Promise<CompileResult> {
-  const plugins = await loadPlugins(directory, process.env);
-  try {
-    if (hasErrors(plugins.problems)) return { files: new Map(), diagnostics: plugins.problems };
-    return await compileDirectory(directory, format);
-  } finally {
-    await plugins.close();
-  }
+  await using plugins = await loadPlugins(directory, process.env);
+  if (hasErrors(plugins.problems)) return { files: new Map(), diagnostics: plugins.problems };
+  return await compileDirectory(directory, format);
 }
 
 async function compileDirectory(directory: string, format: CompileOptions["format"]): Promise<CompileResult> {

@@ -110,20 +110,16 @@ async function planDirectory(options: PlanOptions): Promise<OpenPlan> {
  */
 async function openAnalyzedRun(input: AnalyzedConfiguration, options: PlanOptions): Promise<OpenPlan> {
   const { openAnalyzers } = await import("../../analyzers/analyze.ts");
-  const analyzers = await openAnalyzers(input);
-  try {
-    if (hasErrors(analyzers.problems)) return createFailedPlan(analyzers.problems);
-    const run = await openRun(input, options, analyzers.onPlanned);
-    const { plan, close } = run;
-    if (plan === undefined) return run;
-    const findings = analysisDiagnostics(
-      await closeOnError(run, () => analyzers.analyze(plan, options.signal)),
-    );
-    const diagnostics = [...run.diagnostics, ...findings];
-    return hasErrors(findings) ? { ...createFailedPlan(diagnostics), close } : { ...run, diagnostics };
-  } finally {
-    await analyzers.close();
-  }
+  await using analyzers = await openAnalyzers(input);
+  if (hasErrors(analyzers.problems)) return createFailedPlan(analyzers.problems);
+  const run = await openRun(input, options, analyzers.onPlanned);
+  const { plan, close } = run;
+  if (plan === undefined) return run;
+  const findings = analysisDiagnostics(
+    await closeOnError(run, () => analyzers.analyze(plan, options.signal)),
+  );
+  const diagnostics = [...run.diagnostics, ...findings];
+  return hasErrors(findings) ? { ...createFailedPlan(diagnostics), close } : { ...run, diagnostics };
 }
 
 async function openRun(

@@ -52,17 +52,14 @@ async function inspectPlanFile(
   project: PlanSource,
   path: string,
 ): Promise<PlanInspectionResult> {
-  const { session, problems } = await openSession(options, { reads: false, isInit: true });
-  if (session === undefined) return { problems };
-  try {
-    const { json, problems } = await session.attached.withoutHosts(() =>
-      readPlanJson(session.engine, path, "normal"),
-    );
-    if (problems === undefined) return inspectPlanJson(json, project, path);
-    return { problems: problems.map((one) => suggestOtherEngine(one, session.engine.program.product)) };
-  } finally {
-    await session.close();
-  }
+  const opened = await openSession(options, { reads: false, isInit: true });
+  if (opened.session === undefined) return { problems: opened.problems };
+  await using session = opened.session;
+  const { json, problems } = await session.attached.withoutHosts(() =>
+    readPlanJson(session.engine, path, "normal"),
+  );
+  if (problems === undefined) return inspectPlanJson(json, project, path);
+  return { problems: problems.map((one) => suggestOtherEngine(one, session.engine.program.product)) };
 }
 
 /**

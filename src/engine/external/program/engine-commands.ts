@@ -34,13 +34,9 @@ export async function prepareEngine(
   const use = { ...compileFirst(options.configuration), reads: false, isInit: true };
   const opened = await openSession(options, use);
   if (opened.session === undefined) return { diagnostics: opened.problems };
-  const { session } = opened;
-  try {
-    const diagnostics = await initialise(session.engine, initOptions);
-    return { program: session.engine.program, diagnostics };
-  } finally {
-    await session.close();
-  }
+  await using session = opened.session;
+  const diagnostics = await initialise(session.engine, initOptions);
+  return { program: session.engine.program, diagnostics };
 }
 
 /** Runs the engine's `validate` on the compiled configuration, which also checks the resources of other providers. */
@@ -52,18 +48,14 @@ export async function validateWithEngine(options: EngineSessionOptions): Promise
     wrapProvider: (provider) => ({ ...provider, isValidating: () => true }),
   });
   if (opened.session === undefined) return opened.problems;
-  const { session } = opened;
-  try {
-    const { stdout, stderr, status } = await session.engine.query(["validate", "-json"]);
-    const json = parseJsonOutput(stdout);
-    if (!isJsonObject(json)) return commandFailureErrors(session, "validate", { status, stderr });
-    const read = createDiagnosticReader(configuration, createSubjectResolver(configuration), {
-      findUnsentFields: session.attached.findUnsentFields,
-    });
-    return arrayAt(json, "diagnostics").map(read).filter(isRelevantDiagnostic);
-  } finally {
-    await session.close();
-  }
+  await using session = opened.session;
+  const { stdout, stderr, status } = await session.engine.query(["validate", "-json"]);
+  const json = parseJsonOutput(stdout);
+  if (!isJsonObject(json)) return commandFailureErrors(session, "validate", { status, stderr });
+  const read = createDiagnosticReader(configuration, createSubjectResolver(configuration), {
+    findUnsentFields: session.attached.findUnsentFields,
+  });
+  return arrayAt(json, "diagnostics").map(read).filter(isRelevantDiagnostic);
 }
 
 const isRelevantDiagnostic = ({ summary }: Diagnostic): boolean =>
@@ -131,17 +123,13 @@ async function runInSession(
 ): Promise<EngineCommandOutput> {
   const opened = await openSession(options, { ...(prepare && { prepare }), reads: false });
   if (opened.session === undefined) return { output: "", diagnostics: opened.problems };
-  const { session } = opened;
-  try {
-    const { status, stdout, stderr } = await session.engine.run(command, input);
-    const name = command.slice(0, command[0] === "state" ? 2 : 1).join(" ");
-    return {
-      output: stdout,
-      diagnostics: status === 0 ? [] : commandFailureErrors(session, name, { status, stderr }),
-    };
-  } finally {
-    await session.close();
-  }
+  await using session = opened.session;
+  const { status, stdout, stderr } = await session.engine.run(command, input);
+  const name = command.slice(0, command[0] === "state" ? 2 : 1).join(" ");
+  return {
+    output: stdout,
+    diagnostics: status === 0 ? [] : commandFailureErrors(session, name, { status, stderr }),
+  };
 }
 
 /** Returns the errors for an engine command that failed or was interrupted. */

@@ -50,7 +50,7 @@ export interface EngineSessionOptions {
 }
 
 /** An external engine that is ready to run commands with the Conn3x provider attached. */
-export interface EngineSession {
+export interface EngineSession extends AsyncDisposable {
   readonly engine: EngineCommandRunner;
   readonly attached: AttachedProvider;
   /** The warnings from preparing the working directory. */
@@ -184,7 +184,14 @@ export async function openSession(
     }
     startPreload();
     return {
-      session: { engine: runner, attached, warnings: prepared, file: (name) => join(directory, name), close },
+      session: {
+        engine: runner,
+        attached,
+        warnings: prepared,
+        file: (name) => join(directory, name),
+        close,
+        [Symbol.asyncDispose]: close,
+      },
     };
   } catch (error) {
     await close();

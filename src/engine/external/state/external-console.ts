@@ -22,13 +22,9 @@ export interface ConsoleResult {
 export async function runEngineConsole(options: ExternalConsoleOptions): Promise<ConsoleResult> {
   const opened = await openSession(options, { prepare: createPrepareStep(options), reads: false });
   if (opened.session === undefined) return { status: 1, diagnostics: opened.problems };
-  const { session } = opened;
-  try {
-    const { program, environment } = session.engine;
-    const stateFlag = options.statePath === undefined ? [] : [`-state=${options.statePath}`];
-    const args = ["console", ...session.engine.variableArguments, ...stateFlag];
-    return { status: await runOnTerminal(program, args, environment), diagnostics: [] };
-  } finally {
-    await session.close();
-  }
+  await using session = opened.session;
+  const { program, environment } = session.engine;
+  const stateFlag = options.statePath === undefined ? [] : [`-state=${options.statePath}`];
+  const args = ["console", ...session.engine.variableArguments, ...stateFlag];
+  return { status: await runOnTerminal(program, args, environment), diagnostics: [] };
 }

@@ -65,9 +65,9 @@ export interface ExternalDriftResult {
  */
 export async function detectDriftWithEngine(options: ExternalDriftOptions): Promise<ExternalDriftResult> {
   const { configuration, statePath } = options;
-  const { backend, diagnostics } = await findJournal({ configuration, statePath });
+  const { backend, diagnostics: problems } = await findJournal({ configuration, statePath });
   if (backend !== undefined) return { plan: undefined, diagnostics: [leftoverJournalError(backend)] };
-  if (hasErrors(diagnostics)) return { plan: undefined, diagnostics };
+  if (hasErrors(problems)) return { plan: undefined, diagnostics: problems };
   const prepare = () => compileFiles(configuration, options.inputs);
   const log = createProviderLog();
   const reads = new Map<string, ReadResponse>();
@@ -90,59 +90,46 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
     wrapProvider,
     log: withReadRecording(log, reads),
   };
-  const { session, problems } = await openSession(options, setup);
-  if (session === undefined) return { plan: undefined, diagnostics: problems };
-  try {
-    const selection = await resolveSelection(
-      session,
-      known,
-      { ...options, mode: "refresh-only" },
-      "unlocked",
-    );
-    if (hasErrors(selection.problems)) return { plan: undefined, diagnostics: selection.problems };
-    const targets = selection.targets?.targets;
-    const planOptions = { mode: "refresh-only", refresh: true, replace: [], targets } as const;
-    const ignored = (): void => undefined;
-    const streamed = await runEnginePlan(
-      session.engine,
-      session.file("plan"),
-      planOptions,
-      options,
-      ignored,
-      "unlocked",
-    );
-    const { diagnostics } = streamed;
-    if (streamed.status !== 0) return { plan: undefined, diagnostics };
-    const { loaded } = known();
-    const { stored, problem } = await readStoredInstances(session.engine.program, options);
-    if (problem !== undefined) return { plan: undefined, diagnostics: [...diagnostics, problem] };
-    const context = { loaded, subjects: createSubjectResolver(configuration), log, reads };
-    const { meant, isMissing } = selectStoredInstances(stored, loaded, selection.targets);
-    const plan = await buildDriftPlan(
-      groupRefreshedInstances(meant, context),
-      loaded,
-      isMissing,
-      diagnostics,
-    );
-    const shown = { ...plan, diagnostics: withoutClaimedWarnings(plan.diagnostics, plan) };
-    const result = {
-      plan: narrowPlan(shown, selection.targets?.coverage, () => true),
-      diagnostics: withoutClaimedWarnings(diagnostics, plan),
-    };
-    if (options.survey === undefined) return result;
-    const { surveyHosts } = await import("../../inspect/survey-hosts.ts");
-    const withLogins = { ...context, findLogin: logins(stored) };
-    const surveyed = await surveyHosts(result.plan, options.survey, {
-      loaded,
-      provider: reader,
-      selected: groupRefreshedInstances(meant, withLogins),
-      stored: groupRefreshedInstances(stored, withLogins),
-    });
-    const all = [...result.diagnostics, ...surveyed.diagnostics];
-    return { plan: hasErrors(all) ? undefined : { ...surveyed.plan, diagnostics: all }, diagnostics: all };
-  } finally {
-    await session.close();
-  }
+  const opened = await openSession(options, setup);
+  if (opened.session === undefined) return { plan: undefined, diagnostics: opened.problems };
+  await using session = opened.session;
+  const selection = await resolveSelection(session, known, { ...options, mode: "refresh-only" }, "unlocked");
+  if (hasErrors(selection.problems)) return { plan: undefined, diagnostics: selection.problems };
+  const targets = selection.targets?.targets;
+  const planOptions = { mode: "refresh-only", refresh: true, replace: [], targets } as const;
+  const ignored = (): void => undefined;
+  const streamed = await runEnginePlan(
+    session.engine,
+    session.file("plan"),
+    planOptions,
+    options,
+    ignored,
+    "unlocked",
+  );
+  const { diagnostics } = streamed;
+  if (streamed.status !== 0) return { plan: undefined, diagnostics };
+  const { loaded } = known();
+  const { stored, problem } = await readStoredInstances(session.engine.program, options);
+  if (problem !== undefined) return { plan: undefined, diagnostics: [...diagnostics, problem] };
+  const context = { loaded, subjects: createSubjectResolver(configuration), log, reads };
+  const { meant, isMissing } = selectStoredInstances(stored, loaded, selection.targets);
+  const plan = await buildDriftPlan(groupRefreshedInstances(meant, context), loaded, isMissing, diagnostics);
+  const shown = { ...plan, diagnostics: withoutClaimedWarnings(plan.diagnostics, plan) };
+  const result = {
+    plan: narrowPlan(shown, selection.targets?.coverage, () => true),
+    diagnostics: withoutClaimedWarnings(diagnostics, plan),
+  };
+  if (options.survey === undefined) return result;
+  const { surveyHosts } = await import("../../inspect/survey-hosts.ts");
+  const withLogins = { ...context, findLogin: logins(stored) };
+  const surveyed = await surveyHosts(result.plan, options.survey, {
+    loaded,
+    provider: reader,
+    selected: groupRefreshedInstances(meant, withLogins),
+    stored: groupRefreshedInstances(stored, withLogins),
+  });
+  const all = [...result.diagnostics, ...surveyed.diagnostics];
+  return { plan: hasErrors(all) ? undefined : { ...surveyed.plan, diagnostics: all }, diagnostics: all };
 }
 
 /**

@@ -45,26 +45,22 @@ export async function importWithEngine(options: ExternalImportOptions): Promise<
     imports: () => createImportSource([target], loaded),
   });
   if (opened.session === undefined) return opened.problems;
-  const { session } = opened;
-  try {
-    const args = [
-      "import",
-      "-input=false",
-      `-lock-timeout=${lockTimeout}ms`,
-      ...session.engine.variableArguments,
-      ...(statePath === undefined ? [] : [`-state=${statePath}`]),
-      address,
-      id,
-    ];
-    const { status, stderr } = await session.engine.run(args);
-    const reported = recorder.warnings;
-    if (status !== 0) return [...reported, ...commandFailureErrors(session, "import", { status, stderr })];
-    return isConn3xTarget(target) && !recorder.isAsked()
-      ? [...reported, nothingImportedError(session.engine.program)]
-      : reported;
-  } finally {
-    await session.close();
-  }
+  await using session = opened.session;
+  const args = [
+    "import",
+    "-input=false",
+    `-lock-timeout=${lockTimeout}ms`,
+    ...session.engine.variableArguments,
+    ...(statePath === undefined ? [] : [`-state=${statePath}`]),
+    address,
+    id,
+  ];
+  const { status, stderr } = await session.engine.run(args);
+  const reported = recorder.warnings;
+  if (status !== 0) return [...reported, ...commandFailureErrors(session, "import", { status, stderr })];
+  return isConn3xTarget(target) && !recorder.isAsked()
+    ? [...reported, nothingImportedError(session.engine.program)]
+    : reported;
 }
 
 const isConn3xTarget = ({ resource }: ImportTarget): boolean =>

@@ -191,15 +191,11 @@ export async function recoverJournal(
   timeout: number,
 ): Promise<readonly Diagnostic[]> {
   if (stored === undefined) return diagnostics;
-  const backend = (await prepareStateEncryption(inputs))(stored);
-  try {
-    const { lock, problem } = await backend.lock({ operation: "OperationTypeApply", timeout });
-    if (lock === undefined) return [problem];
-    const { problem: unread, warnings } = await openStore(backend);
-    return [...(warnings ?? [unread]), ...(await lock.release())];
-  } finally {
-    await backend.close();
-  }
+  await using backend = (await prepareStateEncryption(inputs))(stored);
+  const { lock, problem } = await backend.lock({ operation: "OperationTypeApply", timeout });
+  if (lock === undefined) return [problem];
+  const { problem: unread, warnings } = await openStore(backend);
+  return [...(warnings ?? [unread]), ...(await lock.release())];
 }
 
 /** Removes the embedded engine's journal of an external engine's state. See {@link discardJournal}. */

@@ -138,6 +138,9 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
     backUp: async () => undefined,
     write: ({ bytes }) => server.write(Buffer.concat([...bytes])),
     close: () => server.close(),
+    [Symbol.asyncDispose]() {
+      return this.close();
+    },
   };
 }
 

@@ -68,6 +68,7 @@ export function createShardBackend(state: ShardState, options: ShardBackendOptio
     backUp: async () => undefined,
     write: ({ bytes }) => state.write(Buffer.concat([...bytes])),
     close: async () => undefined,
+    [Symbol.asyncDispose]: async () => undefined,
   });
   return lease === undefined ? backend : rememberHash(backend);
 }
