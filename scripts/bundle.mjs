@@ -2,7 +2,7 @@
  * Bundles programs for both the build and the tests. The output is CommonJS because `ssh2` calls `require` dynamically,
  * which fails in an ESM bundle. Native add-ons are optional and are not bundled.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { chmod } from "node:fs/promises";
 import { join } from "node:path";
 import { build } from "./bundled-packages.mjs";
@@ -182,7 +182,7 @@ export async function buildProvider(entry, directory, version) {
   await buildProgram("provider/launcher.ts", join(directory, "terraform-provider-conn3x"), version, {
     start: shellStart,
     end: embedText(text),
-    define: { bundleSha256: JSON.stringify(createHash("sha256").update(text).digest("hex")) },
+    define: { bundleSha256: JSON.stringify(hash("sha256", text)) },
   });
 }
 

@@ -5,7 +5,7 @@
  * used, as with the `import defer` proposal, so a run compiles only the modules that it needs. This requires that importing a
  * module has no side effects, which package.json already declares, and that no module exports a `let`.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { relative } from "node:path";
 import { transform } from "esbuild";
@@ -52,10 +52,7 @@ export async function packModules(options, outfile) {
     ),
   ]);
   // The digest identifies the code cache, which therefore remains valid in a container image or a restored CI cache.
-  const entries = [
-    ...modules.flat(),
-    ["sha256", createHash("sha256").update(JSON.stringify(modules)).digest("hex")],
-  ];
+  const entries = [...modules.flat(), ["sha256", hash("sha256", JSON.stringify(modules))]];
   let end = 0;
   const index = entries.map(([id, code]) => {
     const size = Buffer.byteLength(code);

@@ -5,7 +5,7 @@
  * The plugin protocol does not report the location of the state. It is taken from the backend that `init` recorded, so
  * a state that is selected with `-state` is not checked.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Provider } from "../../src/core/index.ts";
@@ -68,7 +68,7 @@ async function checkJournal(journal: string, statePath?: string): Promise<readon
   const lines = (await readText(journal)).split("\n").slice(0, -1);
   if (lines.length === 0) return [];
   const state = statePath === undefined ? "" : await readText(statePath);
-  const folded = JSON.stringify({ folded: createHash("sha256").update(state).digest("hex") });
+  const folded = JSON.stringify({ folded: hash("sha256", state) });
   if (lines.slice(lines.lastIndexOf(folded) + 1).some((line) => /^\{"(put|remove)":/.test(line)))
     return [
       errorDiagnostic(

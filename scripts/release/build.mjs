@@ -10,7 +10,7 @@
  * `--skip-build` uses the existing `dist/`.
  */
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -36,7 +36,7 @@ const completions = {
   fish: "fish/vendor_completions.d/conn3x.fish",
 };
 
-const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
+const sha256 = (bytes) => hash("sha256", bytes);
 const script = (name) => readFileSync(join(import.meta.dirname, name), "utf8");
 
 // `npm run` changes to the package directory, but arguments are relative to the directory where npm was called.

@@ -4,7 +4,7 @@
  * Source: https://developer.hashicorp.com/terraform/registry/providers/publishing#manually-preparing-a-release
  */
 import { spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import AdmZip from "adm-zip";
@@ -33,9 +33,7 @@ export function writeProviderRelease(options) {
   ]);
   mkdirSync(directory, { recursive: true });
   for (const [file, content] of files) writeFileSync(join(directory, file), content);
-  const lines = [...files.keys()]
-    .sort()
-    .map((file) => `${createHash("sha256").update(files.get(file)).digest("hex")}  ${file}\n`);
+  const lines = [...files.keys()].sort().map((file) => `${hash("sha256", files.get(file))}  ${file}\n`);
   const checksums = join(directory, `${prefix}_SHA256SUMS`);
   writeFileSync(checksums, lines.join(""));
   return checksums;

@@ -1,5 +1,5 @@
 /** @module Computes keys for looking up values by their content. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { BigFloat } from "./big-float.ts";
 import { CompactEntries, isEntries, type Layout } from "./compact-entries.ts";
 import { memoize } from "./memoize.ts";
@@ -10,9 +10,7 @@ import { Unknown, type Value } from "./value.ts";
  * Returns a SHA-256 digest of a value for use as a compact map key. As in a JSON plan, lists, sets and tuples are not
  * distinguished from each other, and neither are maps and objects.
  */
-export const valueKey = memoize((value: Value): string =>
-  createHash("sha256").update(serialize(value)).digest("base64"),
-);
+export const valueKey = memoize((value: Value): string => hash("sha256", serialize(value), "base64"));
 
 function serialize({ data }: Value): string {
   if (data === null || typeof data === "boolean") return String(data);

@@ -2,7 +2,7 @@
  * @module In-memory hosts for measuring the engine, the core and the kinds without a network.
  * They support only the queries of the `file` kind.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
 import type { CommandResult, Session, SessionPool } from "../../src/host/ssh/session.ts";
@@ -84,7 +84,7 @@ export function simulatedHosts(
 }
 
 const describe = (bytes: Buffer, mode: number | undefined): SimulatedFile => ({
-  sha256: createHash("sha256").update(bytes).digest("hex"),
+  sha256: hash("sha256", bytes),
   size: bytes.length,
   mode: (mode ?? 0o644).toString(8),
 });

@@ -3,7 +3,7 @@
  * from which it could be guessed. Edits, drift detection and the `drift` block must still work.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
@@ -41,7 +41,7 @@ const object = (value: Value): PlainObject => {
   if (!isPlainObject(plain)) throw new Error("Expected an object.");
   return plain;
 };
-const sha256 = createHash("sha256").update(secret).digest();
+const sha256 = hash("sha256", secret, "buffer");
 /** The encodings of the secret and its hash that must not appear in stored data. */
 const traces = [
   secret,

@@ -3,7 +3,7 @@
  * or timestamp on the hosts or in the configuration directory.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -127,7 +127,7 @@ ${hostsText()}
       .map((name) => {
         const path = join(directory, name);
         const { mtimeMs, ctimeMs, size } = statSync(path);
-        return [name, size, mtimeMs, ctimeMs, createHash("sha256").update(readFileSync(path)).digest("hex")];
+        return [name, size, mtimeMs, ctimeMs, hash("sha256", readFileSync(path))];
       });
 
   async function drift(...args: string[]) {
@@ -149,7 +149,7 @@ ${hostsText()}
     const applied = await conn3x(directory, "apply", "-auto-approve");
     expect(applied.status, applied.output).toBe(0);
     // Only an apply removes the temporary file of a killed write. A read must leave it in place.
-    const family = createHash("sha256").update("/srv/drift/file").digest("hex").slice(0, 12);
+    const family = hash("sha256", "/srv/drift/file").slice(0, 12);
     const leftover = `/srv/drift/.conn3x-${family}-00000000-00000000-999999`;
     await lab.hosts[0].must(`echo partial > ${leftover}`);
     const { status, output } = await drift();

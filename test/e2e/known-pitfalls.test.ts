@@ -2,7 +2,7 @@
  * Reproduces bugs of other configuration management tools on a real host, for files, lines, packages, services, reboots
  * and handlers.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../support/lab/for-tests.ts";
 import { createKindFixture } from "./kind-fixture.ts";
@@ -67,7 +67,7 @@ describeLab("cases that other tools handle incorrectly", () => {
       const bytes = Buffer.from(text, "latin1");
       const settings = { path: "/srv/bytes", content_base64: bytes.toString("base64") };
       const file = await made("file", settings);
-      const sum = createHash("sha256").update(bytes).digest("hex");
+      const sum = hash("sha256", bytes);
       expect(await must("sha256sum </srv/bytes")).toContain(sum);
       expect(await again("file", settings, file)).toBe("none");
       await must("printf . >>/srv/bytes");

@@ -7,7 +7,7 @@
  * Source: https://docs.oasis-open.org/sarif/sarif/v2.1.0/
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { relative, sep } from "node:path";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -102,6 +102,6 @@ function createFingerprinter(): (finding: Finding) => string {
     const address = first && parseAddress(first.address);
     const identity = JSON.stringify([rule.id, address && formatResourceAddress(address), path]);
     seen.set(identity, (seen.get(identity) ?? 0) + 1);
-    return `${createHash("sha256").update(identity).digest("hex").slice(0, 32)}:${seen.get(identity)}`;
+    return `${hash("sha256", identity).slice(0, 32)}:${seen.get(identity)}`;
   };
 }

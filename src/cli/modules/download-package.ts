@@ -1,5 +1,5 @@
 /** @module Downloads a module package from a Git repository or an HTTPS server into memory. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   type HttpPackage,
   type ModulePackage,
@@ -81,7 +81,7 @@ async function request(url: URL): Promise<HttpResponse> {
 function verifyChecksum(archive: Buffer, { checksum }: HttpPackage): void {
   if (checksum === undefined) return;
   const { algorithm, digest } = checksum;
-  const found = createHash(algorithm).update(archive).digest("hex");
+  const found = hash(algorithm, archive);
   if (found !== digest)
     throw new DownloadError(
       `The archive does not match the parameter "checksum".\n  found:    ${algorithm}:${found}\n  expected: ${algorithm}:${digest}\nFind out why the archive has changed before you update the source.`,

@@ -1,7 +1,7 @@
 /**
  * @module The header of generated files. It distinguishes them from other files and shows whether they were edited.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { join } from "node:path";
 
 /** The name of the generated override file, which OpenTofu merges into the user's own blocks. */
@@ -96,8 +96,7 @@ function readJsonHeader(text: string): GeneratedFileHeader | undefined {
 }
 
 /** Returns the SHA-256 hash of a text in hexadecimal. CRLF and LF line endings give the same result. */
-const checksum = (text: string): string =>
-  createHash("sha256").update(normaliseLineEndings(text)).digest("hex");
+const checksum = (text: string): string => hash("sha256", normaliseLineEndings(text));
 
 /** Converts CRLF line endings to LF. */
 export const normaliseLineEndings = (text: string): string => text.replaceAll("\r\n", "\n");

@@ -3,7 +3,7 @@
  * A source consists of a package, which is the whole repository or archive, and a subdirectory.
  * Source: https://opentofu.org/docs/language/modules/sources/
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { posix } from "node:path";
 
 interface PackageLocation {
@@ -133,7 +133,7 @@ function parseHttpPackage(url: URL): HttpPackage | RejectedSource {
   if (written !== undefined && format === undefined)
     return invalid('The parameter "checksum" requires an archive. Add archive=zip or archive=tar.gz.');
   // The other parameters select the content, but they may include a token.
-  const parameters = url.search && createHash("sha256").update(url.search).digest("hex").slice(0, 12);
+  const parameters = url.search && hash("sha256", url.search).slice(0, 12);
   const query = formatQuery({ archive, checksum: written, parameters });
   return {
     kind: "http",

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -191,7 +191,7 @@ describe("put", () => {
   const put = (localPath: string, content: string): Operation => ({
     do: "put",
     path: "/srv/file",
-    content: { localPath, sha256: createHash("sha256").update(content).digest("hex") },
+    content: { localPath, sha256: hash("sha256", content) },
     follow: true,
   });
 

@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -70,7 +70,7 @@ test("computes the SHA-256 hash of small and large files", async () => {
   const expected = [32_767, 0, 1, 32_768, 32_769, 600_000].map((size, i) => {
     const [input, executable] = [randomBytes(size), i % 2 === 0];
     writeFileSync(join(source, String(i)), input, { mode: executable ? 0o700 : 0o600 });
-    const sha256 = createHash("sha256").update(input).digest("hex");
+    const sha256 = hash("sha256", input);
     return [String(i), { type: "file", sha256, executable }] as const;
   });
   const config = fromPlain({ path: "/srv/site", source }, schemaType(treeKind.schema));

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ const source = mkdtempSync(join(tmpdir(), "conn3x-delivery-"));
 afterAll(() => rmSync(source, { recursive: true }));
 mkdirSync(join(source, "d"));
 writeFileSync(join(source, "d/f"), "a=1\n");
-const sha256 = createHash("sha256").update("a=1\n").digest("hex");
+const sha256 = hash("sha256", "a=1\n");
 
 const instance = (kind: string, settings: PlainObject, name = "other") =>
   declareInstance(kind, name, settings);

@@ -1,5 +1,5 @@
 /** @module Computes the SHA-256 digests of write-only values. A digest is only ever stored as a salted scrypt hash. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
@@ -11,7 +11,7 @@ import type { AttributeSchema } from "../../values/schema/schema.ts";
  */
 export function computeFingerprint({ type }: AttributeSchema, value: Plain): string {
   const format = type.kind === "dynamic" ? formatWithType : formatStrings;
-  return createHash("sha256").update(format(value)).digest("hex");
+  return hash("sha256", format(value));
 }
 
 const formatStrings = (value: Plain): string =>

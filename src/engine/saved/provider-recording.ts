@@ -1,6 +1,6 @@
 /** @module Records the provider's responses during planning, and replays them when a saved plan is applied. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type {
   DataSourceReadRequest,
   DataSourceReadResponse,
@@ -265,8 +265,7 @@ const deserializeImportResponse = ({ imported, diagnostics }: SerializedImportRe
   diagnostics,
 });
 
-const digest = (parts: readonly (string | null)[]): string =>
-  createHash("sha256").update(JSON.stringify(parts)).digest("base64");
+const digest = (parts: readonly (string | null)[]): string => hash("sha256", JSON.stringify(parts), "base64");
 
 const encodeBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
 const decodeBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));

@@ -3,7 +3,7 @@
  * a new state file, because it contains secrets. The mode of an existing file is preserved, so it can still be shared.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { journalPath } from "../../platform/files/state-paths.ts";
 import { encodeText } from "./encode-text.ts";
@@ -40,7 +40,7 @@ export function fileBackend(path: string): StateBackend {
     },
     forceUnlock: (id) => forceUnlockLocalState(path, id),
     read: async () => (locked?.isPlaceholder ? { content: undefined } : readStateFile(path)),
-    computeHash: (content) => (content?.length ? createHash("sha256").update(content).digest("hex") : "none"),
+    computeHash: (content) => (content?.length ? hash("sha256", content) : "none"),
     encode(parts) {
       const content = encodeText(parts);
       requireStorableSize(path, content.size, maxBytes);

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { statSync } from "node:fs";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
@@ -33,7 +33,7 @@ test("hashes a state in pieces with the result that earlier journals have stored
     fc.property(members, members, fc.constantFrom(0, 2), (outputs, instance, indent) => {
       const content = { resources: [{ name: "é", instances: [instance, { serial: 1 }] }], outputs };
       const text = JSON.stringify({ serial: 3, terraform_version: "1.12.0", ...content }, null, indent);
-      const expected = createHash("sha256").update(JSON.stringify(content, sortKeys)).digest("hex");
+      const expected = hash("sha256", JSON.stringify(content, sortKeys));
       expect(contentHash(Buffer.from(text))).toBe(expected);
     }),
   );

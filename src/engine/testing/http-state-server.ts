@@ -1,5 +1,5 @@
 /** @module A loopback test server that implements the protocol of OpenTofu's `http` state backend. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import { createServer as createTlsServer, type ServerOptions } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -81,7 +81,7 @@ function handleRequest(
   { method, path, headers, body }: RecordedRequest,
 ): StubResponse {
   const sum = headers["content-md5"];
-  if (body !== "" && sum !== createHash("md5").update(body).digest("base64")) return { status: 400 };
+  if (body !== "" && sum !== hash("md5", body, "base64")) return { status: 400 };
   const id = new URL(path, stateServer.address).searchParams.get("ID");
   const holder =
     stateServer.lock === undefined ? undefined : (JSON.parse(stateServer.lock) as { ID: string }).ID;

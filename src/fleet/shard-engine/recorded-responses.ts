@@ -2,7 +2,7 @@
  * @module Records the provider's responses for one shard. Unlike those in a plan file, they stay objects, which the graph
  * codec stores with their common parts shared. Every stage replays them, so the keys must be cheap too.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Provider } from "../../core/index.ts";
 import type { ProviderCall, ResponseLookup } from "../../engine/saved/provider-recording.ts";
 import { withoutAdoptedSecrets } from "../../engine/saved/serialize-planned-action.ts";
@@ -40,9 +40,7 @@ function toStoredResponse({ call, answer }: ProviderCall): ProviderCall["answer"
 }
 
 const getRequestKey = (provider: Provider, one: ProviderRequest): string =>
-  createHash("sha256")
-    .update(JSON.stringify([one.call, one.request.type, ...describeRequest(provider, one)]))
-    .digest("base64");
+  hash("sha256", JSON.stringify([one.call, one.request.type, ...describeRequest(provider, one)]), "base64");
 
 function describeRequest({ schema }: Provider, { call, request }: ProviderRequest): readonly unknown[] {
   switch (call) {

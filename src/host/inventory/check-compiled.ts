@@ -1,6 +1,6 @@
 /** @module Defines `provider::conn3x::check_compiled`, which stops a plan of outdated compiled files. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
@@ -17,9 +17,7 @@ export class CompiledFileError extends Error {
 
 /** Hashes the text of a source file. Line endings and a byte order mark are ignored, because checkouts differ in them. */
 export const hashSource = (text: string): string =>
-  createHash("sha256")
-    .update(text.replace(/^\ufeff/, "").replaceAll("\r\n", "\n"))
-    .digest("hex");
+  hash("sha256", text.replace(/^\ufeff/, "").replaceAll("\r\n", "\n"));
 
 export const checkCompiled: ProviderFunction = {
   name: "check_compiled",

@@ -1,6 +1,6 @@
 /** @module Builds the key under which Conn3x records anything about a host. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -45,7 +45,7 @@ function formatRoute(endpoints: readonly SshEndpoint[], proxyJump: unknown, prox
   if (isEnabled(proxyJump)) return `${route} through ${proxyJump}`;
   if (!isEnabled(proxyCommand)) return route;
   // The command may contain a token, and keys appear in messages.
-  return `${route} through proxy ${createHash("sha256").update(proxyCommand).digest("hex").slice(0, 12)}`;
+  return `${route} through proxy ${hash("sha256", proxyCommand).slice(0, 12)}`;
 }
 
 const isEnabled = (setting: unknown): setting is string =>

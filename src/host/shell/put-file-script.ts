@@ -3,7 +3,7 @@
  * verifies it and renames it.
  */
 
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { formatMode } from "../../values/file-mode.ts";
 import { capabilities } from "./capabilities.ts";
 import copyAndHashLibrary from "./disk/copy-and-hash.sh";
@@ -178,7 +178,7 @@ ${original === undefined ? raw("") : endEdit}
 }
 
 export const hashContent = (content: ExpectedFileContent): string =>
-  Buffer.isBuffer(content) ? createHash("sha256").update(content).digest("hex") : content.sha256;
+  Buffer.isBuffer(content) ? hash("sha256", content) : content.sha256;
 
 const refuseInPlace = raw(
   `[ -z "$c3x_shared" ] || [ -z "$old" ] || refuse "overwriting it in place is unsafe, because $(c3x_explain_writers)"`,

@@ -2,11 +2,11 @@
  * @module Implements OpenSSH's formats for keys and hashed host names. It is shared by the SSH client and the resource
  * types that edit files such as `known_hosts`.
  */
-import { createHash, createHmac } from "node:crypto";
+import { createHmac, hash } from "node:crypto";
 
 /** Returns the `SHA256:…` fingerprint of a key without base64 padding, as `ssh-keygen -l` prints it. */
 export function fingerprint(key: Buffer): string {
-  return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
+  return `SHA256:${hash("sha256", key, "base64").replace(/=+$/, "")}`;
 }
 
 /** Returns the key type that is encoded in a wire-format key, or an empty string if the key is malformed. */

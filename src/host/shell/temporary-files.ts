@@ -6,7 +6,7 @@
  * is read before a change, or that a file is written in the same directory.
  */
 
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { registerFragment } from "./shared-script-fragments.ts";
@@ -17,8 +17,7 @@ import { walkFunctions } from "./walk/safe-walk.ts";
  * Returns a short hash of a destination path. Temporary file names include it, so that leftover files can be matched to
  * their destination.
  */
-export const temporaryFamily = (path: string): string =>
-  createHash("sha256").update(path).digest("hex").slice(0, 12);
+export const temporaryFamily = (path: string): string => hash("sha256", path).slice(0, 12);
 
 /**
  * Returns an unpredictable temporary file name to use while writing `path`. The name includes `$$`, so it is returned

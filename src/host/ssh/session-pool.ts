@@ -1,6 +1,6 @@
 /** @module Creates, reuses and closes the SSH sessions for one Conn3x run. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { createRedactor } from "../../diagnostics/redactor.ts";
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { findRegisteredSecrets, registerPublicAddress } from "../../values/secrets/secret-registry.ts";
@@ -172,7 +172,7 @@ export function createSessionPool(
         }),
       ),
     restoreSshdChanges(changes) {
-      for (const [hash, change] of changes) restored.set(hash, change);
+      for (const [route, change] of changes) restored.set(route, change);
       for (const [key, server] of servers) server.moved = changes.get(hashRoute(key)) ?? server.moved;
     },
     async close() {
@@ -188,7 +188,7 @@ export const sharePoolOptions = (options: SessionPoolOptions): SessionPoolOption
   ...(options.warn && { warn: deduplicateWarnings(options.warn) }),
 });
 
-const hashRoute = (key: string): string => createHash("sha256").update(key).digest("base64");
+const hashRoute = (key: string): string => hash("sha256", key, "base64");
 
 /** Wraps a tracer so that secrets are removed from all events, regardless of their source. */
 function createRedactingTracer({

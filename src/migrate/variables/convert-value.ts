@@ -1,6 +1,6 @@
 /** @module Translates YAML values and conditions, which may contain Jinja. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { join } from "node:path";
 import { isTemplate, type JinjaExpression, parseExpression, splitTemplate } from "../../lang/jinja/index.ts";
 import {
@@ -162,7 +162,7 @@ const decrypt = (scope: Scope, path: Expr): Expr =>
   call("string", "provider::conn3x::ansible_vault", path, scope.lookup(vaultPasswordVariable).value);
 
 function saveEncryptedValue({ frame }: Scope, text: string): Expr {
-  const name = `files/vault/${createHash("sha256").update(text).digest("hex").slice(0, 12)}.vault`;
+  const name = `files/vault/${hash("sha256", text).slice(0, 12)}.vault`;
   frame.run.copies.set(join(frame.body.unit.directory, name), Buffer.from(text));
   return template(reference("path.module", "string"), `/${name}`);
 }

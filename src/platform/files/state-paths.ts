@@ -1,5 +1,5 @@
 /** @module Names the files that the embedded engine keeps next to a state. The provider checks the same files. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 
 /** Returns the path of the file that describes the holder of a state's lock. */
@@ -21,9 +21,7 @@ export const journalPath = (statePath: string): string =>
  * is hashed, because it could otherwise be the start of another name.
  */
 export const remoteStatePrefix = (type: string, workspace: string): string =>
-  workspace === "default"
-    ? `${type}-`
-    : `${type}.${createHash("sha256").update(workspace).digest("hex").slice(0, 12)}-`;
+  workspace === "default" ? `${type}-` : `${type}.${hash("sha256", workspace).slice(0, 12)}-`;
 
 /** Returns the path of the directory that holds the history of the runs that used a state. */
 export const historyPath = (statePath: string): string => `${statePath}.history`;

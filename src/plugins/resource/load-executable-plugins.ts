@@ -1,5 +1,5 @@
 /** @module Loads executable resource plug-ins. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import type { PluginLoadContext } from "../plugin-opt-in.ts";
@@ -47,7 +47,7 @@ export function withResponseCache(send: GrpcRequestSender): GrpcRequestSender {
   const responses = new Map<string, Uint8Array>();
   let size = 0;
   return (path, request) => {
-    const key = path + createHash("sha256").update(request).digest("base64");
+    const key = path + hash("sha256", request, "base64");
     const known = responses.get(key);
     if (known !== undefined) return known;
     if (size > maxCacheBytes) {

@@ -2,7 +2,7 @@
  * @module Supports write-only attributes, such as passwords, in resource plug-ins. Their values are not stored in the
  * state, so the plug-in reports a fingerprint of the value on the host to detect drift.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -42,7 +42,7 @@ export function findMissingSecrets(schema: BlockSchema, factsJson: string, want:
     if (typeof value !== "string" || !schema.attributes[intact]!.observed) return false;
     const found = fingerprint(factsJson, name);
     if (found === undefined) return true;
-    return /^[0-9a-f]{64}$/.test(found) && found !== createHash("sha256").update(value).digest("hex");
+    return /^[0-9a-f]{64}$/.test(found) && found !== hash("sha256", value);
   });
   return Object.fromEntries(missing.map(({ intact }) => [intact, false]));
 }

@@ -1,5 +1,5 @@
 /** @module Writes a sops file in the JSON format for age recipients. It is the inverse of `decrypt-values.ts`. */
-import { createCipheriv, createHash, randomBytes } from "node:crypto";
+import { createCipheriv, hash, randomBytes } from "node:crypto";
 import { encryptAge } from "../age/age-thread.ts";
 
 /** A data key, and the entries of the metadata from which each recipient can obtain it. */
@@ -35,9 +35,7 @@ export function encryptSops(values: ReadonlyMap<string, string>, { dataKey, age 
     return `ENC[AES256_GCM,data:${data},iv:${iv.toString("base64")},tag:${cipher.getAuthTag().toString("base64")},type:str]`;
   };
   const lastmodified = new Date().toISOString().replace(/\.\d+/, "");
-  const digest = createHash("sha512")
-    .update([...values.values()].join(""))
-    .digest("hex");
+  const digest = hash("sha512", [...values.values()].join(""));
   const mac = seal(digest.toUpperCase(), lastmodified);
   const data = Object.fromEntries([...values].map(([name, value]) => [name, seal(value, `${name}:`)]));
   // By default, sops expects clear text under a name that ends in "_unencrypted".

@@ -1,5 +1,5 @@
 /** @module Lists the entries of the files that hold one object per line: authorized keys, crontabs, fstab and the diversions. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { posix } from "node:path";
 import { parseFstab } from "../../resources/framework/index.ts";
 import { isBlankOrComment, parseKeyLine } from "../../resources/index.ts";
@@ -52,7 +52,7 @@ export function listKeys({ user, file, isDefault }: KeyFile, content: Buffer = B
         options: before.join(" "),
       }),
     );
-  const version = createHash("sha256").update(invalid.join("\n")).digest("hex");
+  const version = hash("sha256", invalid.join("\n"));
   return invalid.length === 0 ? keys : [...keys, { type: "unread", path: file, version } as const];
 }
 

@@ -1,5 +1,5 @@
 /** @module Sends the last query of a survey, which reads the contents of some files and their stock versions. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { raw, type Script, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../host/shell/walk/safety-checks.ts";
@@ -69,8 +69,7 @@ export function readContents(
   const stock = request.originals.flatMap(
     (path) => listing.packaged.get(path)?.find((one) => one.isConfiguration) ?? [],
   );
-  const hash = (content: Buffer) =>
-    createHash(digestAlgorithms[system.packageManager]).update(content).digest("hex");
+  const computeDigest = (content: Buffer) => hash(digestAlgorithms[system.packageManager], content);
   return run(
     "read the files",
     [
@@ -94,7 +93,9 @@ export function readContents(
         new Map(
           wanted.flatMap(({ path, digest }) => {
             const content = sections.bytes(`${prefix} ${path}`);
-            return content && (digest === undefined || hash(content) === digest) ? [[path, content]] : [];
+            return content && (digest === undefined || computeDigest(content) === digest)
+              ? [[path, content]]
+              : [];
           }),
         );
       const contents = collect(
@@ -103,7 +104,7 @@ export function readContents(
       );
       // If lines were only appended, the recorded digest identifies the stock content without the package.
       const beforeAppending = stock.flatMap(({ path, digest }) => {
-        const prefix = listPrefixes(contents.get(path)).find((one) => hash(one) === digest);
+        const prefix = listPrefixes(contents.get(path)).find((one) => computeDigest(one) === digest);
         return prefix ? [[path, prefix] as const] : [];
       });
       return {

@@ -1,5 +1,5 @@
 /** @module Generates calls of the encoding and decoding functions, including calls with invalid arguments. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { decodeFromCharset, findCharset } from "../../../src/lang/eval/functions/charsets/charset.ts";
@@ -77,7 +77,7 @@ const encodedBytes = fc.oneof(
 const longText = fc
   .tuple(fc.integer({ min: 1, max: 20_000 }), fc.constantFrom(1, 7, 300, 5000, 1e9), fc.nat())
   .map(([count, vocabulary, seed]) => {
-    const digest = (input: string): Buffer => createHash("md5").update(input).digest();
+    const digest = (input: string): Buffer => hash("md5", input, "buffer");
     return Array.from({ length: count }, (_, i) => {
       const word = digest(String(digest(`${seed} ${i}`).readUInt32BE() % vocabulary));
       return word.toString("base64").slice(0, 1 + (word[15]! % 18));

@@ -1,5 +1,5 @@
 /** Triggers the diagnostic codes that the framework reports about a path, once for each kind that uses them. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { serverUrl, unpackScript } from "../software/software-fixture.ts";
 import { type DiagnosticCase, defineDiagnosticCases, step } from "./diagnostic-cases.ts";
@@ -19,7 +19,7 @@ const yaml = { ...json, content: "a: 1" };
 const toml = { ...json, content: "a = 1" };
 const file = { settings: 'content = "b"' };
 const fragments = { settings: 'parts = { a = "b" }' };
-const checksum = createHash("sha256").update("b").digest("hex");
+const checksum = hash("sha256", "b");
 const download = { settings: `url = "${serverUrl}/a"; checksum = "sha256:${checksum}"` };
 const directory = { settings: "" };
 const tree = { settings: 'source = "site"' };

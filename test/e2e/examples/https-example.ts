@@ -1,5 +1,5 @@
 /** @module Runs an example with HTTPS sites against Pebble, and opens the sites in Chromium. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -46,7 +46,7 @@ export async function openHttpsExample(
     args: [
       "--no-proxy-server",
       `--host-resolver-rules=MAP *.example.org ${web.address}, MAP * ~NOTFOUND`,
-      `--ignore-certificate-errors-spki-list=${createHash("sha256").update(key).digest("base64")}`,
+      `--ignore-certificate-errors-spki-list=${hash("sha256", key, "base64")}`,
     ],
   });
   onTestFinished(() => browser.close(), 60_000);

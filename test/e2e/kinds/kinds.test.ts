@@ -1,5 +1,5 @@
 /** Tests situations that commonly cause failures in production. The results are verified directly on a real host. */
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -28,7 +28,7 @@ describeLab("kinds", () => {
       const large = randomBytes(48 * 1024 * 1024);
       writeFileSync(source, large);
       await made("file", { path: "/srv/large", source });
-      const sum = createHash("sha256").update(large).digest("hex");
+      const sum = hash("sha256", large);
       expect(await host().must("sha256sum </srv/large; rm /srv/large")).toContain(sum);
       writeFileSync(source, "other\n");
       const second = await made("file", { path: "/srv/source", source }, first);

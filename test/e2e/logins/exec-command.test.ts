@@ -1,5 +1,5 @@
 /** Manages a Podman container and a chroot, neither of which is reached through SSH. */
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -55,9 +55,7 @@ describeLab("exec_command", () => {
     const large = randomBytes(20_000_000);
     writeFileSync(join(cwd, "large"), large);
     expect(await apply()).toMatchObject({ status: 0 });
-    expect(await container.must("sha256sum </srv/large")).toContain(
-      createHash("sha256").update(large).digest("hex"),
-    );
+    expect(await container.must("sha256sum </srv/large")).toContain(hash("sha256", large));
     expect((await run("plan")).output).toContain("No changes.");
 
     await container.must("echo edited >/etc/lab-web/config; systemctl reload lab-web");

@@ -1,5 +1,5 @@
 /** @module Tests concurrent traffic to a host whose sshd rekeys after every megabyte. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,11 +17,11 @@ afterAll(() => rmSync(directory, { recursive: true }));
 /** Returns deterministic, moderately compressible data for a seed. */
 function bytes(count: number, seed: string): Buffer {
   const block = Buffer.concat(
-    Array.from({ length: 2048 }, (_, i) => createHash("sha256").update(`${seed} ${i}`).digest()),
+    Array.from({ length: 2048 }, (_, i) => hash("sha256", `${seed} ${i}`, "buffer")),
   ).toString("hex");
   return Buffer.alloc(count, block);
 }
-const sha256 = (data: Buffer): string => createHash("sha256").update(data).digest("hex");
+const sha256 = (data: Buffer): string => hash("sha256", data);
 
 describeLab("a host that exchanges keys after every megabyte", () => {
   beforeAll(async () => {

@@ -1,5 +1,5 @@
 /** @module Generates small Ansible projects that combine variables, scopes, plays, loops, conditions, handlers and tags. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { stringify } from "yaml";
 
 /** A project with `site.yml` and `hosts.yml`, whose tasks write files that start with the variable `out`. */
@@ -66,12 +66,7 @@ class ProjectGenerator {
   }
 
   #draw(limit: number): number {
-    return (
-      createHash("sha256")
-        .update(`${this.#seed} ${this.#name} ${this.#draws++}`)
-        .digest()
-        .readUInt32BE() % limit
-    );
+    return hash("sha256", `${this.#seed} ${this.#name} ${this.#draws++}`, "buffer").readUInt32BE() % limit;
   }
 
   #pick<T>(options: readonly T[]): T {

@@ -1,6 +1,6 @@
 /** Installs the released provider from a loopback registry with the real engines, and runs it without Node.js on the PATH. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   mkdirSync,
   mkdtempSync,
@@ -25,7 +25,7 @@ import { openWorkspace, type Workspace } from "../workspace.ts";
 const prefix = "terraform-provider-conn3x_1.2.3";
 const zipName = `${prefix}_linux_${process.arch === "x64" ? "amd64" : process.arch}.zip`;
 const sumsName = `${prefix}_SHA256SUMS`;
-const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
+const sha256 = (bytes: Buffer): string => hash("sha256", bytes);
 
 let root: string;
 let release: string;

@@ -3,7 +3,7 @@
  * directory. The test stands in for the runner, `actions/checkout` and `gh`. It evaluates no triggers or conditions.
  */
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -108,7 +108,7 @@ test.skipIf(postgres === undefined)(
     add({ "../outside/conn3x": executable, "../outside/passwd.cjs": passwd });
     const settings = {
       "vars.CONN3X_URL": pathToFileURL(path("../outside/conn3x")).href,
-      "vars.CONN3X_SHA256": createHash("sha256").update(executable).digest("hex"),
+      "vars.CONN3X_SHA256": hash("sha256", executable),
       "vars.KNOWN_HOSTS": `[${host().address}]:${host().port} ${host().hostKey}`,
       "secrets.SSH_KEY": host().privateKey,
       "secrets.PG_CONN_STR": database.connection,

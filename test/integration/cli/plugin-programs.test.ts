@@ -1,5 +1,5 @@
 /** Tests plug-in programs that fail while a command is blocked in a call to them. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -28,7 +28,7 @@ async function configure(onCheck: string): Promise<string> {
     if (method === "GetSchema") return respond([${[...fakeSend()("/GetSchema", Buffer.alloc(0))]}]);
     ${onCheck}`);
   writeProgram(join(cwd, ".conn3x/plugins", name), text);
-  const checksum = `sha256:${createHash("sha256").update(text).digest("hex")}`;
+  const checksum = `sha256:${hash("sha256", text)}`;
   await writePins(cwd, { [name]: { version: "1.0.0", checksums: { any: checksum } } });
   writeFileSync(join(cwd, "conn3x.json"), JSON.stringify({ programs: { [name]: { timeout: 600 } } }));
   writeFileSync(

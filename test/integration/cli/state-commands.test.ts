@@ -1,6 +1,6 @@
 /** Tests the commands that read or modify the state, after an apply on an in-process host. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -41,7 +41,7 @@ const urn = "urn:conn3x:default::.::conn3x_file::web__page@web1";
 
 describe("state list -secrets", () => {
   test("names every attribute in which the state file contains the secret or its hash", async () => {
-    const traces = ["s3cret", createHash("sha256").update("s3cret").digest("hex")];
+    const traces = ["s3cret", hash("sha256", "s3cret")];
     const token = state().resources.find(({ name }: { name: string }) => name === "web__token");
     const holders = Object.entries(token.instances[0].attributes)
       .filter(([, value]) => traces.some((trace) => JSON.stringify(value).includes(trace)))

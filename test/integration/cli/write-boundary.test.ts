@@ -1,7 +1,7 @@
 /**
  * With `-no-exec`, and in commands that start no program, a checkout cannot redirect a write out of its directory.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ const state = JSON.stringify({
   outputs: {},
   resources: [],
 });
-const base = createHash("sha256").update(state).digest("hex");
+const base = hash("sha256", state);
 const journal = [
   { journal: { version: 1, lineage: "l", serial: 1, base } },
   { outputs: { a: { value: "x", type: "string" } } },

@@ -1,6 +1,6 @@
 /** Tests the module loader and its code cache. */
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdtempSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -16,7 +16,7 @@ function writePack(file: string, code: string): void {
   const entries = Object.entries({
     a: code,
     b: code,
-    sha256: createHash("sha256").update(code).digest("hex"),
+    sha256: hash("sha256", code),
   });
   writeFileSync(`${file}.new`, formatEntries(new Map(entries.map(([id, text]) => [id, Buffer.from(text)]))));
   renameSync(`${file}.new`, file);

@@ -1,6 +1,6 @@
 /** Runs the query of `tree` in a real shell, to check when a later read of the same run hashes files again. */
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { originalPath } from "../../support/original-path.ts";
 
 const root = mkdtempSync(join(tmpdir(), "conn3x-tree-reads-"));
 afterAll(() => rmSync(root, { recursive: true }));
-const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
+const sha256 = (text: string) => hash("sha256", text);
 const names = Array.from({ length: 1002 }, (_, i) => String(i).padStart(4, "0"));
 const shell = (script: string) => execFileSync("sh", ["-ec", script], { cwd: root });
 

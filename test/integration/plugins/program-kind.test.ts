@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { createProvider } from "../../../src/core/index.ts";
@@ -159,9 +159,7 @@ test("does not store a write-only value, but detects edits, drift and a failure 
     GetSchema: () => ({ ...fakeSchema, attributes: [fakeSchema.attributes[0], word] }),
     Parse: ({ stdout }) => ({
       found: [
-        stdout === undefined
-          ? { absent: true }
-          : { factsJson: `{"word":"${createHash("sha256").update(stdout).digest("hex")}"}` },
+        stdout === undefined ? { absent: true } : { factsJson: `{"word":"${hash("sha256", stdout)}"}` },
       ],
     }),
     Observe: () => ({}),

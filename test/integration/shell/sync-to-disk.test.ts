@@ -1,6 +1,6 @@
 /** Checks that a write fails if the storage reports an error during the sync, but not if a tool lacks an option. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ import { uploadPath } from "../../../src/resources/software/archive/install.ts";
 /** Returns a script that replaces the content of `ROOT/target/file` with "new". */
 type Writer = (root: string) => Script;
 
-const sha256 = createHash("sha256").update("new").digest("hex");
+const sha256 = hash("sha256", "new");
 
 const put =
   (size: number, inPlace = false): Writer =>

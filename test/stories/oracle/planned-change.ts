@@ -1,5 +1,5 @@
 /** @module Interprets the entries of a JSON plan, and relates them to the keys of a snapshot. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Settings } from "../story.ts";
 import type { Difference } from "./snapshot.ts";
 
@@ -152,7 +152,7 @@ export const listKeptPaths = ({ conn3x }: PlannedChange): readonly string[] =>
 /** Returns the fingerprint of the key in a line of `authorized_keys`, as `ssh-keygen -l` prints it. */
 function getFingerprint(line: string): string {
   const key = Buffer.from(/AAAA\S+/.exec(line)?.[0] ?? "", "base64");
-  return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
+  return `SHA256:${hash("sha256", key, "base64").replace(/=+$/, "")}`;
 }
 
 /** Returns whether a side effect states the priority of an alternative, and the difference is only that priority. */

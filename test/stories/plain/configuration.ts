@@ -1,5 +1,5 @@
 /** @module Describes a hand-written configuration of plain resources and published modules, and renders it as HCL. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 
@@ -56,7 +56,7 @@ export const formatAddress = ({ type, name }: Pick<Block, "type" | "name">): str
 /** Returns a well-formed Ed25519 public key whose comment is the name. */
 export function formatPublicKey(name: string): string {
   const header = Buffer.from("\0\0\0\x0bssh-ed25519\0\0\0\x20");
-  const blob = Buffer.concat([header, createHash("sha256").update(name).digest()]);
+  const blob = Buffer.concat([header, hash("sha256", name, "buffer")]);
   return `ssh-ed25519 ${blob.toString("base64")} ${name}`;
 }
 

@@ -2,7 +2,7 @@
  * @module The base images of the lab hosts. Each is a Debian system that debootstrap builds once, and that all labs on
  * the machine share through a content-addressed cache outside the repository.
  */
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chmod, mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -127,7 +127,7 @@ export async function ensureBase(options: BaseOptions = {}): Promise<string> {
   const upgrade = suite === "sid" ? upgradeToSid : "";
   const finish = upgrade + finishScript(images[suite].offered, images[suite].servers, unpacked);
   const definition = JSON.stringify({ suite, packages, finish, baseFiles, arch: process.arch });
-  const address = createHash("sha256").update(definition).digest("hex").slice(0, 16);
+  const address = hash("sha256", definition).slice(0, 16);
   const cache = cacheDirectory();
   // Other characters have a special meaning in overlay mount options or are escaped in the mount table.
   if (!/^\/[\w./+-]+$/.test(cache))

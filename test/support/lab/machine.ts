@@ -4,7 +4,7 @@
  */
 
 import { spawn } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { chmod, chown, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
@@ -70,7 +70,7 @@ export async function makeDisk(machine: Machine): Promise<void> {
     await chown(target, owner, owner);
   };
   const authorized = await readFile(join(names.directory, "key.pub"), "utf8");
-  const machineId = createHash("sha256").update(`${names.id} ${record.name}`).digest("hex").slice(0, 32);
+  const machineId = hash("sha256", `${names.id} ${record.name}`).slice(0, 32);
   // Without a machine ID, systemd would treat this as the first boot and enable services according to its presets.
   await put("etc/machine-id", `${machineId}\n`, 0o444);
   await put("etc/hostname", `${record.name}\n`);

@@ -2,7 +2,7 @@
  * @module Derives all names of a lab from the checkout's path and the lab's name. This lets several labs run
  * concurrently, and lets the leftovers of a lab be found by name alone.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { LabError } from "./run.ts";
@@ -26,7 +26,7 @@ export const labsDirectory = "/run/conn3x-lab";
 
 /** Derives the names of a lab. `name` distinguishes several labs in one checkout and may be empty. */
 export function labNames(checkout: string, name: string): LabNames {
-  const id = createHash("sha256").update(`${checkout}\0${name}`).digest("hex").slice(0, 7);
+  const id = hash("sha256", `${checkout}\0${name}`).slice(0, 7);
   const directory = join(labsDirectory, id);
   return {
     id,
@@ -56,7 +56,7 @@ export function vethName(names: LabNames, index: number): string {
  * another.
  */
 export function subnetPrefix(names: LabNames, attempt: number): string {
-  const digest = createHash("sha256").update(`${names.id} ${attempt}`).digest();
+  const digest = hash("sha256", `${names.id} ${attempt}`, "buffer");
   return `10.${64 + (digest.readUInt8(0) % 128)}.${digest.readUInt8(1)}`;
 }
 

@@ -3,7 +3,7 @@
  * allows only the page's own style and script, by hash, so text from a host can neither run code nor trigger a request.
  * Source: https://www.w3.org/TR/CSP3/
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import {
   escapeCiCommandsInHtml,
@@ -82,8 +82,7 @@ const filterControlsHtml = `<form id="filters" role="search" hidden>
 <p id="status" role="status"></p>`;
 
 /** Returns the source expression that allows an inline style or script in a content security policy. */
-export const toCspHash = (text: string): string =>
-  `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+export const toCspHash = (text: string): string => `'sha256-${hash("sha256", text, "base64")}'`;
 
 const buildContentSecurityPolicy = (): string =>
   `default-src 'none'; style-src ${toCspHash(style)}; script-src ${toCspHash(script)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;

@@ -3,7 +3,7 @@
  * state, and LOCK and UNLOCK carry the lock info.
  * Source: https://opentofu.org/docs/language/settings/backends/http/
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   type Diagnostic,
   type DiagnosticCodeAndSummary,
@@ -125,7 +125,7 @@ const withBodyHeaders = (body: Uint8Array): Pick<HttpRequest, "headers" | "body"
   body,
   headers: {
     "Content-Type": "application/json",
-    "Content-MD5": createHash("md5").update(body).digest("base64"),
+    "Content-MD5": hash("md5", body, "base64"),
   },
 });
 
@@ -152,7 +152,7 @@ async function send(
  */
 function extractState({ headers, body }: HttpResponse, address: URL): Buffer | undefined {
   const sum = headers["content-md5"];
-  if (typeof sum === "string" && sum !== createHash("md5").update(body).digest("base64"))
+  if (typeof sum === "string" && sum !== hash("md5", body, "base64"))
     throw new BackendError(
       "state-read-failed",
       "Failed to read state",

@@ -1,5 +1,5 @@
 /** @module Expands `%` tokens and `${…}` variables (ssh_config(5), TOKENS and ENVIRONMENT VARIABLES). */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { hostname } from "node:os";
 
 /** The values that `ssh_config` tokens expand to. */
@@ -49,9 +49,7 @@ function resolveToken(letter: string, values: SshConfigTokenValues): string | un
     case "j":
       return values.jump ?? "";
     case "C":
-      return createHash("sha1")
-        .update(`${hostname()}${values.host}${values.port}${values.user}${values.jump ?? ""}`)
-        .digest("hex");
+      return hash("sha1", `${hostname()}${values.host}${values.port}${values.user}${values.jump ?? ""}`);
     default:
       return undefined;
   }

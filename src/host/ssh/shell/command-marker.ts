@@ -4,7 +4,7 @@
  * Child processes do not inherit the variable, so a daemon started by a command is never mistaken for the command
  * itself. Only the same user and root can read a process's environment (proc_pid_environ(5)).
  */
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { type Script, script } from "../../shell/script.ts";
 import type { RunCommandRequest } from "../session.ts";
 
@@ -23,8 +23,7 @@ export const createRunId = (project = ""): string => `${digest(project, 8)}${ran
 /** Returns the prefix of a run ID, which is the same for all runs of a project. */
 export const projectHash = (run: string): string => run.slice(0, 8);
 
-const digest = (text: string, length: number): string =>
-  createHash("sha256").update(text).digest("hex").slice(0, length);
+const digest = (text: string, length: number): string => hash("sha256", text).slice(0, length);
 
 /**
  * Returns the hashed keys that identify a command. They are stable across runs, so a later run can detect that the same

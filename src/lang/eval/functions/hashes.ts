@@ -1,12 +1,9 @@
 /** @module Implements the hash functions and `uuidv5`, which generates name-based UUIDs (RFC 4122, version 5). */
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import { stringFunction } from "./arguments.ts";
 
 export type HashAlgorithm = "md5" | "sha1" | "sha256" | "sha512";
-
-const hash = (algorithm: HashAlgorithm, data: string, encoding: "hex" | "base64"): string =>
-  createHash(algorithm).update(data).digest(encoding);
 
 const namespaces: Readonly<Record<string, string>> = {
   dns: "6ba7b810-9dad-11d1-80b4-00c04fd430c8",

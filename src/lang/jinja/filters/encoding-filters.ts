@@ -1,5 +1,5 @@
 /** @module The filters that convert to and from JSON, YAML, Base64 and URLs, and those that compute hashes. */
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { readJson } from "../formats/read-json.ts";
 import { readYaml } from "../formats/read-yaml.ts";
 import { escapeUnit, writeJson } from "../formats/write-json.ts";
@@ -65,9 +65,8 @@ const algorithms = /^(md5|sha(1|224|256|384|512)|sha3_(224|256|384|512)|blake2[b
 function computeHash(value: Value, type: Value = "sha1"): string {
   const name = asString(type).toLowerCase();
   if (!algorithms.test(name)) failUnsupported("This hash algorithm");
-  return createHash({ blake2b: "blake2b512", blake2s: "blake2s256" }[name] ?? name.replace("_", "-"))
-    .update(toText(value))
-    .digest("hex");
+  const algorithm = { blake2b: "blake2b512", blake2s: "blake2s256" }[name] ?? name.replace("_", "-");
+  return hash(algorithm, toText(value));
 }
 
 function getEncoding(name: Value): "utf-8" | "utf-16le" {

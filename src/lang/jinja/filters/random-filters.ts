@@ -1,5 +1,5 @@
 /** @module The filters `random` and `shuffle`. They need a seed, and then return the same results as in Ansible. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { spend } from "../python/budget.ts";
 import { type BuiltinTable, defineBuiltin } from "../python/define-builtin.ts";
 import { fail, failUnsupported } from "../python/marker.ts";
@@ -16,9 +16,7 @@ function toWords(seed: Value): number[] {
       "It would change with every plan. Add seed=inventory_hostname.",
     );
   const bytes =
-    typeof seed === "string"
-      ? Buffer.concat([Buffer.from(seed), createHash("sha512").update(seed).digest()])
-      : undefined;
+    typeof seed === "string" ? Buffer.concat([Buffer.from(seed), hash("sha512", seed, "buffer")]) : undefined;
   const hex = (bytes?.toString("hex") ?? absolute(asInteger(seed)).toString(16)).replace(/^0+(?=.)/, "");
   spend(stateSize + hex.length);
   return hex

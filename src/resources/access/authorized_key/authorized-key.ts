@@ -11,7 +11,7 @@
  * - The key that the run logs in with is removed without a warning.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Ownership } from "../../framework/index.ts";
 import {
   type ApplyRequest,
@@ -154,16 +154,10 @@ export const authorizedKeyKind = defineStep({
   display: { title: ({ settings }) => `for ${settings.user}${settings.path ? ` in ${settings.path}` : ""}` },
 });
 
-const hashKeys = (keys: readonly SshPublicKeyLine[]): string =>
-  createHash("sha256")
-    .update(
-      keys
-        .map(({ key }) => key)
-        .sort()
-        .join(),
-    )
-    .digest("hex")
-    .slice(0, 12);
+function hashKeys(keys: readonly SshPublicKeyLine[]): string {
+  const sorted = keys.map(({ key }) => key).sort();
+  return hash("sha256", sorted.join()).slice(0, 12);
+}
 
 const addsKeys = (settings: AuthorizedKeyStepValues): boolean =>
   settings.state !== "absent" && parseDeclaredKeys(settings).length > 0;

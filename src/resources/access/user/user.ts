@@ -15,7 +15,7 @@
  * - Creating a user fails if a group with the same name exists.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Claim, Ownership, Planned } from "../../framework/index.ts";
 import {
   asAbsent,
@@ -120,9 +120,7 @@ export const userKind = defineStep({
     secret: ({ settings, facts: { shadow } }) => ({
       fingerprint:
         shadow &&
-        createHash("sha256")
-          .update(settings.force_password_change && !hasEmptyPassword(shadow) ? "any" : shadow.hash)
-          .digest("hex"),
+        hash("sha256", settings.force_password_change && !hasEmptyPassword(shadow) ? "any" : shadow.hash),
     }),
     onFailure: refuseUnreadableAccount("user"),
   },

@@ -1,5 +1,5 @@
 /** @module The `conn3x_file` data source, which reads a file from a host. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   absolutePath,
   bool,
@@ -65,7 +65,7 @@ export const fileData = defineDataSource({
     return {
       exists: true,
       ...results,
-      sha256: isPublic ? createHash("sha256").update(content).digest("hex") : null,
+      sha256: isPublic ? hash("sha256", content) : null,
       size: content.length,
       ...observeMetadata(file, {}),
     };

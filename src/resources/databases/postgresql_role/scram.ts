@@ -2,7 +2,7 @@
  * @module Computes the SCRAM-SHA-256 verifiers that PostgreSQL stores in `pg_authid` (RFC 5802, 5803, 7677). They are
  * computed on the controller, so that the password never reaches the host or the server's statement log.
  */
-import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
+import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
 
 const scramPattern = /^SCRAM-SHA-256\$([1-9]\d*):([\w+/=]+)\$[\w+/=]+:[\w+/=]+$/;
 
@@ -18,7 +18,7 @@ const isHash = (password: string): boolean =>
 function computeVerifier(password: string, salt: Buffer, iterations: number): string {
   const salted = pbkdf2Sync(password, salt, iterations, 32, "sha256");
   const key = (name: string) => createHmac("sha256", salted).update(name).digest();
-  const storedKey = createHash("sha256").update(key("Client Key")).digest("base64");
+  const storedKey = hash("sha256", key("Client Key"), "base64");
   return `SCRAM-SHA-256$${iterations}:${salt.toString("base64")}$${storedKey}:${key("Server Key").toString("base64")}`;
 }
 

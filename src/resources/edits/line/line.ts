@@ -6,7 +6,7 @@
  * - A backreference is expanded incorrectly if there is no match or if a digit follows it (#2493, #42794).
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   at,
   type CheckRequest,
@@ -140,7 +140,7 @@ function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "r
  * Returns the first 12 hexadecimal digits of a line's SHA-256 hash, which are enough to distinguish the lines of a
  * file.
  */
-const hashLine = (line: string): string => createHash("sha256").update(line).digest("hex").slice(0, 12);
+const hashLine = (line: string): string => hash("sha256", line).slice(0, 12);
 
 function readValues({
   settings,

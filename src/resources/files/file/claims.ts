@@ -1,5 +1,5 @@
 /** @module Declares the claims of `file`. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   type Claim,
   type ClaimsRequest,
@@ -38,7 +38,6 @@ function claimContent(settings: Planned<FileSettings>): Claim {
   if (setting === undefined) return { ...claim, value: "secret", edit };
   const isKnown = !hasUnknown(settings[setting]);
   const value =
-    definiteValue(sha256) ??
-    (isKnown && setting !== "source" ? createHash("sha256").update(edit()).digest("hex") : undefined);
+    definiteValue(sha256) ?? (isKnown && setting !== "source" ? hash("sha256", edit()) : undefined);
   return { ...claim, value, ...(isKnown && { edit }) };
 }

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import type { PathFacts } from "../../framework/index.ts";
@@ -68,7 +68,7 @@ test("deletes the file only if it exists", () => {
 });
 
 test("compares a private file in another user's directory by its hash", () => {
-  const sha256 = createHash("sha256").update("one\n").digest("hex");
+  const sha256 = hash("sha256", "one\n");
   const file = {
     kind: "file",
     link: false,

@@ -9,7 +9,7 @@
  * path safely again.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   buildRecordsScript,
   enterEntryFunction,
@@ -284,7 +284,7 @@ function parseGroup(text: string, now: number): PathGroup {
 function hashListing(text: string): string {
   const last = text.lastIndexOf("\nentry:");
   const listing = last < 0 ? "" : text.slice(1, text.indexOf("\n", last + 1) + 1);
-  return createHash("sha256").update(listing).digest("hex");
+  return hash("sha256", listing);
 }
 
 /** Parses the file type and permission bits from a hexadecimal `st_mode` value (inode(7)). */

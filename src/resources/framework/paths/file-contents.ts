@@ -1,6 +1,6 @@
 /** @module Reads the contents of many small files in one query, for the resource types that edit existing files. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { type ReadResult, ResponseError } from "../fact-query.ts";
 import contentsLibrary from "./file-contents.sh";
@@ -56,7 +56,7 @@ export function parseContents(
     const content = rest.subarray(position, position + size);
     position += size;
     // The hash was computed before the content was printed, so a match proves that the file did not change in between.
-    if (createHash("sha256").update(content).digest("hex") !== sha256) {
+    if (hash("sha256", content) !== sha256) {
       throw new ResponseError("changed while it was being read", { failureCause: "edit-conflict" });
     }
     contents.set(one, content);

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { type Key, knownEntries, splitWords, type TextFile } from "../../framework/index.ts";
 
 /** The settings of a cron job that are written to the host. */
@@ -22,11 +22,11 @@ export const normalizeSchedule = (schedule: string): string => splitWords(schedu
  * counts as disabled.
  */
 function parseLine(line: string) {
-  const [, hash, schedule, rest = ""] =
+  const [, commentSign, schedule, rest = ""] =
     /^\s*(#\s*)?(@\w+|[\d*]\S*(?:\s+[\d*]\S*){2}(?:\s+\S+){2})\s+(.*)/.exec(line) ?? [];
   return schedule === undefined
     ? undefined
-    : { enabled: hash === undefined, schedule: normalizeSchedule(schedule), rest: rest.trim() };
+    : { enabled: commentSign === undefined, schedule: normalizeSchedule(schedule), rest: rest.trim() };
 }
 
 const formatLine = ({ enabled, schedule, command }: CronJob, prefix: string): string =>
@@ -65,10 +65,7 @@ export const matchesUnmarkedJob =
 
 /** Returns a substitute for the marker of a job that has none. It is a hash, because the command may be sensitive. */
 export const identifyUnmarkedJob = ({ schedule, command }: Pick<CronJob, "schedule" | "command">): string =>
-  createHash("sha256")
-    .update(`${normalizeSchedule(schedule)} ${command.trim()}`)
-    .digest("hex")
-    .slice(0, 16);
+  hash("sha256", `${normalizeSchedule(schedule)} ${command.trim()}`).slice(0, 16);
 
 export const formatCrontabLine = (job: CronJob): string => formatLine(job, jobMarker(job.name));
 

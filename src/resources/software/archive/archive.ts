@@ -11,7 +11,7 @@
  * - An archive can write outside the destination.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   type ApplyRequest,
   type Claim,
@@ -243,7 +243,7 @@ function computeFingerprint(settings: ArchiveFingerprintInputs): string {
     settings.owner,
     settings.group,
   ];
-  return createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 32);
+  return hash("sha256", JSON.stringify(parts)).slice(0, 32);
 }
 
 function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void {

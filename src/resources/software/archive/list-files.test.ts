@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ test.runIf(process.platform === "linux").each([
   execFileSync("tar", ["-cf", source, "-C", directory, "app.conf"]);
   chmodSync(source, "0644");
   chmodSync(directory, mode);
-  const checksum = `sha256:${createHash("sha256").update(readFileSync(source)).digest("hex")}`;
+  const checksum = `sha256:${hash("sha256", readFileSync(source))}`;
   const settings = testObject(archiveKind, {
     path: "/opt/app",
     host_source: source,

@@ -7,7 +7,7 @@
  * which starts with 4 for a directory. Once all entries are in place, the fingerprint is written to `MANIFEST.done`.
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   buildRecordsScript,
   definiteValue,
@@ -118,7 +118,7 @@ const functions = lines([
 export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<ArchiveSettings>> = {
   subject: (settings) => [
     `${settings.owner === null ? "" : "u"}${settings.group === null ? "" : "g"}`,
-    createHash("sha256").update(archiveId(settings)).digest("hex").slice(0, 24),
+    hash("sha256", archiveId(settings)).slice(0, 24),
     settings.path,
     settings.checksum === null ? (definiteValue(settings.host_source) ?? "") : "",
     definiteValue(settings.name) ?? "",

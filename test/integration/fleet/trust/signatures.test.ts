@@ -1,6 +1,6 @@
 /** Attacks bundles and approvals as a user who can write to the backend and to Temporal. It uses the real `ssh-keygen`. */
 import { execFileSync, spawn } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ const fixture = createTrustFixture();
 const { alice, allow, createKey, keygen, open, stored } = fixture;
 const [bob, mallory, authority] = [createKey("bob"), createKey("mallory"), createKey("authority")];
 const directory = fixture.writeFiles({ "main.tf": 'output "a" { value = 1 }\n' });
-const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
+const sha256 = (text: string): string => hash("sha256", text);
 const storeWith = async (key: string) => fixture.store(await fixture.loadProject(directory), key);
 
 let run: RunReference;

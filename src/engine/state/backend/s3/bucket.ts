@@ -1,5 +1,5 @@
 /** @module Reads and writes whole objects in an S3 bucket, with the encryption and ACL of the backend's settings. */
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import type { ObjectCannedACL, PutObjectRequest } from "@aws-sdk/client-s3";
 import type { DiagnosticCodeAndSummary } from "../../../../diagnostics/diagnostic.ts";
@@ -139,7 +139,7 @@ async function putObject(
     Tagging: tags && new URLSearchParams(tags).toString(),
     IfNoneMatch: ifAbsent ? "*" : undefined,
     IfMatch: ifMatch,
-    ChecksumSHA256: skipsChecksum ? undefined : createHash("sha256").update(Body).digest("base64"),
+    ChecksumSHA256: skipsChecksum ? undefined : hash("sha256", Body, "base64"),
     ...encryptionParameters(encryption),
   });
   try {

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -133,7 +133,7 @@ test("uses the cached token of IAM Identity Center", async () => {
     `[profile work]\nsso_session = company\nsso_account_id = 1\nsso_role_name = admin\n${session}`,
   );
   const cached = { accessToken: "sso-token", expiresAt: temporary.Expiration };
-  write(`.aws/sso/cache/${createHash("sha1").update("company").digest("hex")}.json`, JSON.stringify(cached));
+  write(`.aws/sso/cache/${hash("sha1", "company")}.json`, JSON.stringify(cached));
   const roleCredentials = {
     accessKeyId: "sso",
     secretAccessKey: "secret",

@@ -1,5 +1,5 @@
 /** @module Sets up the attack cases on a host, runs the attacks, and detects which of them succeeded. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { LabHost } from "../../../../support/lab/host.ts";
 import { type Attack, type AttackCase, attacker } from "./attack.ts";
 import type { Victim } from "./victims.ts";
@@ -31,7 +31,7 @@ export function createAttackCases(
           directory,
           object: `${directory}/${names[victim.entryType]}`,
           prize: `${protectedRoot}/${id}`,
-          secret: `SECRET-${createHash("sha256").update(id).digest("hex").slice(0, 20)}`,
+          secret: `SECRET-${hash("sha256", id).slice(0, 20)}`,
         };
       }),
   );
@@ -142,7 +142,7 @@ export const findLeakedSecrets = (
 ): ReadonlyMap<AttackCase, string> =>
   new Map(
     cells.flatMap((cell) => {
-      const digest = createHash("sha256").update(`${cell.secret}\n`).digest("hex");
+      const digest = hash("sha256", `${cell.secret}\n`);
       const found = [cell.secret, digest, Buffer.from(`${cell.secret}\n`).toString("base64")].find((secret) =>
         texts.some((text) => text.includes(secret)),
       );
