@@ -24,7 +24,7 @@ export function equalValues(a: Value, b: Value): EqualityResult {
 }
 
 function union(a: ReadonlySet<ValueMark>, b: ReadonlySet<ValueMark>): ReadonlySet<ValueMark> {
-  return b.size === 0 ? a : new Set([...a, ...b]);
+  return b.size === 0 ? a : a.union(b);
 }
 
 function compare(a: Value, b: Value): boolean | undefined {
