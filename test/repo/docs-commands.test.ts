@@ -63,7 +63,9 @@ const others = [
   "-tags",
   "-skip-tags",
   "-extra-vars",
-  // An option of `npm run release`.
+  // The options of `.ci/run`.
+  "-stale",
+  "-status",
 ];
 
 describe.each(pages)("%s", (page) => {
