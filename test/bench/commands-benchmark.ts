@@ -23,6 +23,8 @@ interface Case {
   readonly shape: Shape;
   readonly command: string;
   readonly rounds: readonly Round[];
+  /** The rounds of the earlier build, if there is one. */
+  readonly previous: readonly Round[] | undefined;
 }
 
 const getGrowth = ({ start, usual, large }: Round): number =>
@@ -32,23 +34,20 @@ const getGrowth = ({ start, usual, large }: Round): number =>
  * Prints every command on every shape, with the worst growth first, and returns the worst growth of each shape. `only` is
  * matched against names such as `lint, module calls`.
  */
-export const commandsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
+export const commandsBenchmark: Benchmark = async ({ dist, previous, rounds, only }) => {
+  const builds = previous === undefined ? [dist] : [dist, previous];
   const cases: Case[] = [];
   for (const shape of shapes)
     for (const command of commands.filter((name) => only?.test(`${name}, ${shape.name}`) ?? true)) {
       // The language server ends a check after 30 seconds, which 10,000 hosts can exceed.
       if (command === "lsp" && shape === fleetShape) continue;
-      const measure = (size: number) => measureCommand(dist, command, shape.generate(size));
       // The first run fills the code cache.
-      await measure(1);
-      const measured: Round[] = [];
+      for (const build of builds) await measureCommand(build, command, shape.generate(1));
+      const measured = builds.map((): Round[] => []);
       for (let round = 0; round < rounds; round++)
-        measured.push({
-          start: await measure(1),
-          usual: await measure(shape.usualSize),
-          large: await measure(shape.usualSize * 10),
-        });
-      cases.push({ shape, command, rounds: measured });
+        for (const [i, build] of builds.entries())
+          measured[i]!.push(await measureRound(build, command, shape));
+      cases.push({ shape, command, rounds: measured[0]!, previous: measured[1] });
       // A round takes long, so its progress is shown.
       console.error(formatCase(cases.at(-1)!));
     }
@@ -56,11 +55,11 @@ export const commandsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
   for (const one of cases) console.log(formatCase(one));
   const worst = cases.filter((one) => one === cases.find(({ shape }) => shape === one.shape));
   return [
-    ...worst.map(({ shape, rounds }) => ({
-      name: `Worst growth for ten times ${shape.usualSize.toLocaleString("en")} ${shape.name}`,
+    ...worst.map((one) => ({
+      name: `Worst growth for ten times ${one.shape.usualSize.toLocaleString("en")} ${one.shape.name}`,
       unit: "×",
       budget: 12,
-      values: rounds.map(getGrowth),
+      ...readValues(one, getGrowth),
     })),
     ...["validate", "lint"].flatMap((name) =>
       cases
@@ -70,18 +69,26 @@ export const commandsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
   ];
 };
 
-const listFleetFigures = ({ command, rounds }: Case): readonly Figure[] => [
+const readValues = (
+  { rounds, previous }: Case,
+  getValue: (round: Round) => number,
+): Pick<Figure, "values" | "previous"> => ({
+  values: rounds.map(getValue),
+  ...(previous && { previous: previous.map(getValue) }),
+});
+
+const listFleetFigures = (one: Case): readonly Figure[] => [
   {
-    name: `\`${command}\` of 1,000 hosts, CPU time`,
+    name: `\`${one.command}\` of 1,000 hosts, CPU time`,
     unit: "s",
     budget: 3,
-    values: rounds.map(({ usual }) => usual.processor),
+    ...readValues(one, ({ usual }) => usual.processor),
   },
   {
-    name: `\`${command}\` of 10,000 hosts, peak memory`,
+    name: `\`${one.command}\` of 10,000 hosts, peak memory`,
     unit: "MB",
     budget: 1024,
-    values: rounds.map(({ large }) => large.memory),
+    ...readValues(one, ({ large }) => large.memory),
   },
 ];
 
@@ -93,6 +100,15 @@ function formatCase({ shape, command, rounds }: Case): string {
       `${size} ${format((one) => one[size].processor, 2)} s ${format((one) => one[size].memory, 0)} MB`,
   );
   return `${format(getGrowth, 1)} ×  ${usages.join("  ")}  ${command}, ${shape.name}`;
+}
+
+async function measureRound(dist: string, command: string, shape: Shape): Promise<Round> {
+  const measure = (size: number) => measureCommand(dist, command, shape.generate(size));
+  return {
+    start: await measure(1),
+    usual: await measure(shape.usualSize),
+    large: await measure(shape.usualSize * 10),
+  };
 }
 
 /** @throws Error if the command fails */

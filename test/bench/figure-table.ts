@@ -1,6 +1,5 @@
-/** @module Evaluates figures against their budgets, and formats them for the terminal and the documentation. */
+/** @module Evaluates figures against their budgets and an earlier build, and formats them for the terminal and the documentation. */
 import type { Figure } from "./figure.ts";
-import { limits } from "./limits.ts";
 import { median } from "./measure.ts";
 
 /** The saved result of one benchmark, in `test/bench/results/NAME.json`. */
@@ -22,9 +21,14 @@ export function exceedsBudget({ values, reference, budget }: Figure): boolean {
   return !(result <= budget);
 }
 
-/** Returns whether a figure fails the run. That is the case above its limit, or above its budget if it has none. */
-export const exceedsLimit = (figure: Figure): boolean =>
-  exceedsBudget(limits.has(figure.name) ? { ...figure, budget: limits.get(figure.name)! } : figure);
+/** The largest ratio to the earlier build that counts as the noise of a measurement. */
+const maxRatioToPrevious = 1.1;
+
+/** Returns whether a figure fails the run. It is compared with the earlier build if that was measured, and otherwise with its budget. */
+export function failsRun(figure: Figure): boolean {
+  if (figure.previous === undefined) return exceedsBudget(figure);
+  return !(medianRatio(figure.values, figure.previous) <= maxRatioToPrevious);
+}
 
 const formatNumber = (value: number): string =>
   value.toLocaleString(
@@ -36,19 +40,17 @@ const formatMedian = (values: readonly number[], unit: string): string =>
   `${formatNumber(median(values))} ${unit}`.trimEnd();
 
 function formatBudget(figure: Figure): string | undefined {
-  if (figure.budget === undefined) return undefined;
-  return formatBound(figure, figure.budget, exceedsBudget(figure));
+  const { budget, reference, unit } = figure;
+  if (budget === undefined) return undefined;
+  const text = reference ? formatNumber(budget) : formatMedian([budget], unit);
+  return exceedsBudget(figure) ? `${text} (**missed**)` : text;
 }
 
-function formatLimit(figure: Figure): string | undefined {
-  const limit = limits.get(figure.name);
-  return limit === undefined ? undefined : formatBound(figure, limit, exceedsLimit(figure));
-}
-
-function formatBound({ reference, unit }: Figure, bound: number, isExceeded: boolean): string {
-  return (
-    (reference ? formatNumber(bound) : formatMedian([bound], unit)) + (isExceeded ? " (**missed**)" : "")
-  );
+function formatChange(figure: Figure): string | undefined {
+  if (figure.previous === undefined) return undefined;
+  const change = medianRatio(figure.values, figure.previous) - 1;
+  const text = change.toLocaleString("en", { style: "percent", signDisplay: "exceptZero" });
+  return failsRun(figure) ? `${text} (**regressed**)` : text;
 }
 
 type Column = readonly [heading: string, cell: (figure: Figure) => string | undefined];
@@ -64,7 +66,7 @@ const resultColumns: readonly Column[] = [
   ["Ratio", ({ values, reference }) => reference && medianRatio(values, reference.values).toFixed(2)],
 ];
 
-const allColumns: readonly Column[] = [...resultColumns, ["Budget", formatBudget], ["Limit", formatLimit]];
+const allColumns: readonly Column[] = [...resultColumns, ["Budget", formatBudget], ["Change", formatChange]];
 
 /** Formats figures as a Markdown table. Columns without any value are omitted. */
 export function formatFigureTable(figures: readonly Figure[], columns = allColumns): string {
@@ -97,7 +99,7 @@ export function withGeneratedText(page: string, name: string, text: string): str
   return `${page.slice(0, start + opening.length)}\n${text}\n${page.slice(end)}`;
 }
 
-/** Returns the text of a page with the table of one benchmark regenerated. The manual omits budgets and limits. */
+/** Returns the text of a page with the table of one benchmark regenerated. The manual omits the budgets. */
 export function withFigureTable(page: string, name: string, { date, figures }: SavedFigures): string {
   // A run with `--only` keeps the other rows, which may have another number of rounds.
   const counts = [...new Set(figures.map(({ values }) => values.length))].sort((a, b) => a - b);

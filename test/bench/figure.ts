@@ -14,7 +14,7 @@ export interface BenchOptions {
   readonly hostCount?: number;
 }
 
-/** One measured quantity. All arrays have one element per round, so elements with the same index form a pair. */
+/** One measured quantity, for which less is better. All arrays have one element per round, so elements with the same index form a pair. */
 export interface Figure {
   /** The work and the quantity, such as "Copy 5,000 files, time". */
   readonly name: string;
@@ -26,7 +26,7 @@ export interface Figure {
   readonly previous?: readonly number[];
   /** The program that Conn3x is compared with, and its values. */
   readonly reference?: { readonly name: string; readonly values: readonly number[] };
-  /** The limit for the median ratio to the reference. Without a reference, it limits the median value. */
+  /** The goal for the median ratio to the reference, or for the median value if there is no reference. */
   readonly budget?: number;
 }
 

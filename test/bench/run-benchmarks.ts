@@ -6,7 +6,7 @@ import { checkoutDirectory } from "../support/lab/names.ts";
 import { benchmarks } from "./benchmarks.ts";
 import type { BenchOptions, Figure } from "./figure.ts";
 import {
-  exceedsLimit,
+  failsRun,
   formatFigureTable,
   getFigurePagePath,
   type SavedFigures,
@@ -22,7 +22,7 @@ const commandLineOptions = {
 } as const;
 
 /**
- * Runs the named benchmarks, and sets a failing exit status if a figure exceeds its limit or, without one, its budget.
+ * Runs the named benchmarks, and sets a failing exit status if a figure fails the run (see {@link failsRun}).
  * @param args the command-line options, which README.md describes
  * @throws Error if an option is invalid, if no case is selected, or if a run fails
  */
@@ -44,7 +44,7 @@ export async function runBenchmarks(names: readonly string[], args: string[]): P
     figureCount += figures.length;
     if (figures.length === 0) continue;
     console.log(`\n${name}:\n\n${formatFigureTable(figures)}`);
-    if (figures.some(exceedsLimit)) process.exitCode = 1;
+    if (figures.some(failsRun)) process.exitCode = 1;
     if (values.write) save(name, figures, options.only !== undefined);
   }
   if (figureCount === 0) throw new Error("No case of the selected benchmarks matches --only.");

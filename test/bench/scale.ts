@@ -33,8 +33,7 @@ const workloadNames = { uniform: "same files", "host-dependent": "per-host files
 interface FleetRuns {
   readonly first: EngineRun;
   readonly plan: EngineRun;
-  /** Undefined for an earlier build, which may not be able to limit a simulated run. */
-  readonly limit: EngineRun | undefined;
+  readonly limit: EngineRun;
   readonly stateBytes: number;
   /** See {@link measureJsonRoundTrip}. */
   readonly json: number;
@@ -54,7 +53,7 @@ function measureWorkload(
   { rounds, dist, previous, hostCount = defaultHosts }: BenchOptions,
 ): readonly Figure[] {
   const measureRound = (build: string): Round => {
-    const measure = (hosts: number) => measureFleet(build, workload, hosts, build === dist);
+    const measure = (hosts: number) => measureFleet(build, workload, hosts);
     return { one: measure(1), tenth: measure(Math.ceil(hostCount / 10)), all: measure(hostCount) };
   };
   const current: Round[] = [];
@@ -104,17 +103,19 @@ function measureWorkload(
       ),
     ]),
     {
-      name: `No-op plan with -limit to one host, CPU time (${workloadNames[workload]})`,
-      unit: "s",
-      budget: 0.15,
-      values: current.map(({ all }) => all.limit!.processor / 1000),
+      ...figure(
+        "No-op plan with -limit to one host, CPU time",
+        "s",
+        0.15,
+        ({ all }) => all.limit.processor / 1000,
+      ),
       ...reference("the full plan", ({ all }) => all.plan.processor),
     },
     figure("State per instance", "bytes", stateBudget, ({ all }) => all.stateBytes / all.first.instances),
   ];
 }
 
-function measureFleet(dist: string, workload: Workload, hosts: number, canLimit: boolean): FleetRuns {
+function measureFleet(dist: string, workload: Workload, hosts: number): FleetRuns {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-bench-"));
   try {
     writeFileSync(join(directory, "main.circuit.hcl"), simulatedCircuit(hosts, steps, workload));
@@ -127,7 +128,7 @@ function measureFleet(dist: string, workload: Workload, hosts: number, canLimit:
     return {
       first: run("first"),
       plan: run("plan"),
-      limit: canLimit ? run("limit") : undefined,
+      limit: run("limit"),
       stateBytes: statSync(statePath).size,
       json: measureJsonRoundTrip(readFileSync(statePath, "utf8")),
     };

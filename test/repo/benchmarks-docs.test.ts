@@ -2,14 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import {
-  exceedsBudget,
-  exceedsLimit,
-  getFigurePagePath,
-  type SavedFigures,
-  withFigureTable,
-} from "../bench/figure-table.ts";
-import { limits } from "../bench/limits.ts";
+import { getFigurePagePath, type SavedFigures, withFigureTable } from "../bench/figure-table.ts";
 import { type Results, withResults } from "../bench/peers/results.ts";
 import { withSummaryTable } from "../bench/peers/summary.ts";
 
@@ -30,16 +23,6 @@ test.each(readdirSync(join(import.meta.dirname, "../bench/results")))(
     expect(page).toBe(withFigureTable(page, name, saved));
   },
 );
-
-test("each missed budget has a limit that is at most a fifth above its figure", () => {
-  const figures = readdirSync(join(import.meta.dirname, "../bench/results")).flatMap(
-    (file) => (JSON.parse(read(`test/bench/results/${file}`)) as SavedFigures).figures,
-  );
-  const isClose = (figure: (typeof figures)[number]) =>
-    exceedsBudget({ ...figure, budget: (limits.get(figure.name) ?? Number.POSITIVE_INFINITY) / 1.2 });
-  expect(figures.filter(exceedsLimit).map(({ name }) => name)).toEqual([]);
-  expect(new Set(figures.filter(isClose).map(({ name }) => name))).toEqual(new Set(limits.keys()));
-});
 
 test("the summary in the README matches the raw results", () => {
   expect(read("README.md")).toBe(withSummaryTable(read("README.md"), results));

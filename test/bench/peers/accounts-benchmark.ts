@@ -43,23 +43,26 @@ const setups = [
   { delay: 50, budget: 1 / 2.5 },
 ];
 
-export const accountsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
+export const accountsBenchmark: Benchmark = async ({ dist, previous, rounds, only }) => {
   const selected = setups.filter(({ delay }) => only?.test(formatName("First apply", delay)) ?? true);
   if (selected.length === 0) return [];
   const { tool: mitogen, version } = await installPeer("mitogen");
   if (mitogen === undefined) throw new Error(version);
-  const tools: readonly Tool[] = [
-    {
-      ...conn3x(join(dist, "conn3x.cjs")),
+  const builds = (previous === undefined ? [dist] : [dist, previous]).map(
+    (build): Tool => ({
+      ...conn3x(join(build, "conn3x.cjs")),
       files: (fleet) => ({ "main.circuit.hcl": renderCircuit(fleet, steps) }),
-    },
+    }),
+  );
+  const tools: readonly Tool[] = [
     { ...mitogen, files: (fleet) => ({ ...mitogen.files(fleet, 1), "site.yml": playbook }) },
+    ...builds,
   ];
   const lab = await openLab({ name: "bench", peers: true, log: console.error });
   try {
     const hosts = await lab.up(["web1", "web2"]);
     // This fills Conn3x's code cache.
-    await measureRound(lab, hosts, createFleet(lab, hosts), tools[0]!);
+    for (const build of builds) await measureRound(lab, hosts, createFleet(lab, hosts), build);
     const figures: Figure[] = [];
     for (const { delay, budget } of selected) {
       const relays = delay > 0 ? await Promise.all(hosts.map((host) => delayingRelay(host, delay))) : [];
@@ -72,12 +75,13 @@ export const accountsBenchmark: Benchmark = async ({ dist, rounds, only }) => {
         for (const [n, tool] of tools.entries()) times[n]!.push(await measureRound(lab, hosts, fleet, tool));
       await Promise.all(relays.map((relay) => relay.close()));
       for (const [run, title] of ["First apply", "No changes"].entries()) {
-        const [values = [], reference = []] = times.map((all) => all.map((round) => round[run]!));
+        const [reference = [], values = [], earlier] = times.map((all) => all.map((round) => round[run]!));
         const name = formatName(title, delay);
         figures.push({
           name,
           unit: "s",
           values,
+          ...(earlier && { previous: earlier }),
           reference: { name: "Mitogen", values: reference },
           ...(run === 0 && { budget }),
         });
