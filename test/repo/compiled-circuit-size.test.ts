@@ -1,4 +1,7 @@
-/** Checks that the ready-made circuits compile to files that a reviewer can read. */
+/**
+ * Checks that the ready-made circuits compile to files that a reviewer can read. The sizes of the examples are snapshots,
+ * which `npx vitest run --update FILE` rewrites.
+ */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "../../src/compiler/emit/hcl.ts";
 import { emitTree } from "../../src/compiler/emit/module-tree-files.ts";
@@ -7,6 +10,8 @@ import { readyMadeDirectory, readyMadeNames } from "../../src/compiler/source/mo
 import { kinds } from "../../src/resources/index.ts";
 
 const countLines = (text: string): number => text.split("\n").length - 1;
+
+const countTryCalls = (text: string): number => text.match(/\btry\(/g)?.length ?? 0;
 
 const names = await readyMadeNames();
 
@@ -19,8 +24,12 @@ it("compiles the WordPress example without the code that its calls do not use", 
   const compiled = emitTree(configuration, emitHcl)
     .flatMap(({ outputs }) => [...outputs.values()])
     .join("");
-  expect(countLines(compiled)).toBeLessThanOrEqual(2308);
-  expect(compiled.match(/\btry\(/g)!.length).toBeLessThanOrEqual(17);
+  expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
+    {
+      "lines": 2308,
+      "tryCalls": 17,
+    }
+  `);
 });
 
 it("compiles the production example without the settings that its hosts do not have", async () => {
@@ -28,8 +37,12 @@ it("compiles the production example without the settings that its hosts do not h
   const join = (directories: typeof tree) =>
     directories.flatMap(({ outputs }) => [...outputs.values()]).join("");
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
-  expect(countLines(root)).toBeLessThanOrEqual(687);
-  expect(all.match(/\btry\(/g)!.length).toBeLessThanOrEqual(54);
+  expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
+    {
+      "rootLines": 687,
+      "tryCalls": 54,
+    }
+  `);
   expect(root).not.toMatch(/bastion|conn3x_when/);
   // The only entry names the circuit that has a rollout, and has no secrets.
   expect(root).toMatch(/circuit_logins = \{\s+shop = \{\}\s+\}/);
@@ -56,6 +69,8 @@ describe.each(names)("the compiled circuit %s", (name) => {
 
   it("keeps every comment", async () => {
     const { source, compiled } = await compile();
-    for (const comment of source.match(/(?<=^|\s)# .*/gm) ?? []) expect(compiled).toContain(comment);
+    const comments = source.match(/(?<=^|\s)# .*/gm) ?? [];
+    expect(comments).not.toEqual([]);
+    for (const comment of comments) expect(compiled).toContain(comment);
   });
 });
