@@ -45,6 +45,7 @@ const projects = [
   {
     ...withoutHosts,
     name: "unit",
+    expect: { ...common.expect, requireAssertions: true },
     include: testsIn(...tiers.unit),
     globalSetup: ["test/support/other-tiers-notice.ts"],
   },

@@ -81,15 +81,22 @@ describe("U7: a URN", () => {
   });
 
   test("is only parsed from its canonical form", async () => {
-    const almost = fc
+    const fragment = fc
       .array(fc.constantFrom("::", ":", "@", ",", "/", "%", "%3A", "%3a", ".", "a", "0", "é"), {
-        maxLength: 12,
+        maxLength: 3,
       })
-      .map((parts) => `urn:conn3x:${parts.join("")}`);
+      .map((parts) => parts.join(""));
+    // Random text is almost never a URN, so the fragments are inserted into a valid one.
+    const edited = fc.tuple(anyName, fc.nat(), fragment).map(([name, position, inserted]) => {
+      const text = formatUrn(name);
+      const index = position % (text.length + 1);
+      return text.slice(0, index) + inserted + text.slice(index);
+    });
     await fc.assert(
-      fc.property(fc.oneof(almost, fc.string()), (text) => {
+      fc.property(edited, (text) => {
         const name = parseUrn(text);
-        if (name !== undefined) expect(formatUrn(name)).toBe(text);
+        fc.pre(name !== undefined);
+        expect(formatUrn(name)).toBe(text);
       }),
     );
   });

@@ -40,7 +40,9 @@ test("allows loopback", async () => {
   const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
-  await once(connect((server.address() as AddressInfo).port, "127.0.0.1"), "connect");
+  const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+  await once(socket, "connect");
+  expect(socket.remoteAddress).toBe("127.0.0.1");
 });
 
 test("fails a test that ignores the error", () => {

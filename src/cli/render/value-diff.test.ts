@@ -49,8 +49,8 @@ describe("diffLines", () => {
     await fc.assert(
       fc.property(value, value, (before, after) => {
         const found = lines(before, after);
-        if (valuesEqual(before, after)) return found.length === 0;
-        return found.some(({ mark }) => mark !== " ");
+        if (valuesEqual(before, after)) expect(found).toEqual([]);
+        else expect(found.some(({ mark }) => mark !== " ")).toBe(true);
       }),
     );
     await fc.assert(fc.property(value, (same) => lines(same, same).length === 0));

@@ -45,8 +45,11 @@ describe("emitting a configuration with several files", () => {
   });
 
   it("names the source file without its directory", () => {
-    for (const text of emitHcl(configuration).values()) expect(text).not.toContain("conf/");
-    for (const text of emitJson(configuration).values()) expect(text).not.toContain("conf/");
+    for (const outputs of [emitHcl(configuration), emitJson(configuration)]) {
+      const text = [...outputs.values()].join("");
+      expect(text).toContain(".circuit.hcl");
+      expect(text).not.toContain("conf/");
+    }
   });
 
   it("ends each file with a single newline", () => {

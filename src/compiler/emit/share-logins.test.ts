@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
+import { loginsLocalName } from "../generated-names.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { emitHcl } from "./hcl.ts";
 
@@ -12,7 +13,14 @@ function emit(user: string, step = ""): string {
 }
 
 test("a step does not depend on a setting that it overrides", () => {
-  expect(emit('conn3x_user.web__first["a"].name', 'ssh { user = "root" }')).not.toContain("conn3x_web_ssh");
+  const sharedLogin = `local.${loginsLocalName("web")}`;
+  const override = 'ssh { user = "root" }';
+  // A literal value has no dependencies, so the step can still use the shared login.
+  expect(emit('"deploy"', override)).toContain(sharedLogin);
+  const compiled = emit('conn3x_user.web__first["a"].name', override);
+  expect(compiled).toMatch(/user += "root"/);
+  expect(compiled).not.toContain(sharedLogin);
+  expect(compiled).not.toContain("conn3x_user.web__first");
 });
 
 test("a for expression in a setting does not hide the host's name", () => {

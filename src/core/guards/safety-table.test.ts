@@ -39,7 +39,6 @@ test("classifies exactly the live reads as reads", () => {
     expect(findSafety(type)?.effect === "reads", type).toBe("liveRead" in kind);
 });
 
-test("requires a row for each name, which a widened type would not", () => {
-  expectTypeOf<string>().not.toExtend<BuiltInKindName>();
-  expectTypeOf<"service_action">().toExtend<BuiltInKindName>();
-});
+// The table requires a row for each name, which a widened type would not. `npm run check` runs these assertions.
+expectTypeOf<string>().not.toExtend<BuiltInKindName>();
+expectTypeOf<"service_action">().toExtend<BuiltInKindName>();

@@ -40,9 +40,8 @@ test("never parses an ID as both forms", async () => {
   const part = fc.string({ unit: fc.constantFrom("s", "h", "/", ":", "@", "[", "]", "1", ".") });
   const id = fc.tuple(fc.constantFrom("", "ssh://", "web/web1:"), part).map((parts) => parts.join(""));
   await fc.assert(
-    fc.property(
-      id,
-      (text) => parseSshImportId(text) === undefined || parseCircuitImportId(text) === undefined,
-    ),
+    fc.property(id, (text) => {
+      expect([parseSshImportId(text), parseCircuitImportId(text)]).toContain(undefined);
+    }),
   );
 });

@@ -175,7 +175,7 @@ describe("performOperations", () => {
           done: 0,
         },
       );
-      if (verdict === "fine") await work;
+      if (verdict === "fine") await expect(work).resolves.toMatchObject([{ status: 0 }]);
       else await expect(work).rejects.toBe(error);
     },
   );

@@ -43,8 +43,8 @@ test("runs exactly as many tasks concurrently as the limit allows", async () => 
 });
 
 test("resolves when there are no tasks", async () => {
-  await runGroups([], 1, pause);
-  await runGroups([{ name: "a", after: [], tasks: [] }], 1, pause);
+  await expect(runGroups([], 1, pause)).resolves.toBeUndefined();
+  await expect(runGroups([{ name: "a", after: [], tasks: [] }], 1, pause)).resolves.toBeUndefined();
 });
 
 test("runs a task once when its group depends on empty groups", async () => {

@@ -174,7 +174,7 @@ describe("error recovery", () => {
 });
 
 test("ends the detail of every error with a full stop", () => {
-  for (const detail of details("a\nb = \nc 1\n'\nd = [\n")) expect(detail).toMatch(/\.$/);
+  expect(details("a\nb = \nc 1\n'\nd = [\n")).toEqual(Array(4).fill(expect.stringMatching(/\.$/)));
 });
 
 test("requires a standalone expression or template to end exactly at the end of its input", () => {

@@ -49,129 +49,123 @@ const base: StepDefinition<S, Facts, string, never> = {
 const object = testObject(defineStep(base), { name: "a", value: "1", tags: [] });
 const on = present({ state: "on" });
 
-// `npm run check` runs these assertions through tsc. An unused `@ts-expect-error` is an error too.
-describe("the inferred types", () => {
-  test("depend on the flags of each setting and on the phase", () => {
-    expectTypeOf<Desired<S>>().toEqualTypeOf<{
-      readonly name: string;
-      readonly value: string | Ignored;
-      readonly live: boolean;
-      readonly state: "on" | "off" | Ignored;
-      readonly owner: string | null;
-      readonly tags: readonly string[];
-      readonly size: number | null;
-    }>();
-    expectTypeOf<Stored<S>["value"]>().toEqualTypeOf<string | null>();
-    expectTypeOf<Config<S>["name"]>().toEqualTypeOf<string | Unknown>();
-    expectTypeOf<Planned<S>["name"]>().toEqualTypeOf<string>();
-    expectTypeOf<Planned<S>["live"]>().toEqualTypeOf<boolean | Unknown>();
-    expectTypeOf<Planned<S>["tags"]>().toEqualTypeOf<readonly (string | Unknown)[] | Unknown | null>();
-  });
+// The following statements are type tests, which `npm run check` runs. An unused `@ts-expect-error` is an error too.
 
-  test("reject misspelt and mistyped settings in every group of hooks", () => {
-    defineStep({
-      name: "test_switch",
-      description: "",
-      settings,
-      // @ts-expect-error The setting is called `value`.
-      validate: ({ config }) => (config.vlaue ? [] : []),
-      // @ts-expect-error The setting is called `name`.
-      occupies: { id: { from: ["name", "nmae"], format: () => "" } },
-      // @ts-expect-error `state` is not a boolean.
-      read: { query, values: () => ({ state: true }) },
-      plan: {
-        modify({ diff }) {
-          // @ts-expect-error The setting is called `live`.
-          diff.hasChange("lvie");
-          // @ts-expect-error `size` is a number.
-          diff.setNew("size", "1");
-        },
-        // @ts-expect-error The value may be unknown during a plan.
-        check: ({ planned }) => (planned.value?.trim() ? [] : []),
-      },
-      apply({ desired, facts, isSet }) {
-        // @ts-expect-error The setting is called `live`.
-        desired.lvie;
-        // @ts-expect-error The value may be externally managed.
-        desired.value.trim();
-        // @ts-expect-error "of" is not one of the choices.
-        desired.state === "of";
-        // @ts-expect-error The facts have no such member.
-        facts.status;
-        // @ts-expect-error The setting is called `owner`.
-        isSet("onwer");
-        return [];
-      },
-      // @ts-expect-error The setting is called `name`.
-      import: { parse: () => ({ nmae: "a" }) },
-      // @ts-expect-error The attribute is called `size`.
-      display: { title: (request) => String(request.settings.sise) },
-    });
-  });
+// The inferred types depend on the flags of each setting and on the phase.
+expectTypeOf<Desired<S>>().toEqualTypeOf<{
+  readonly name: string;
+  readonly value: string | Ignored;
+  readonly live: boolean;
+  readonly state: "on" | "off" | Ignored;
+  readonly owner: string | null;
+  readonly tags: readonly string[];
+  readonly size: number | null;
+}>();
+expectTypeOf<Stored<S>["value"]>().toEqualTypeOf<string | null>();
+expectTypeOf<Config<S>["name"]>().toEqualTypeOf<string | Unknown>();
+expectTypeOf<Planned<S>["name"]>().toEqualTypeOf<string>();
+expectTypeOf<Planned<S>["live"]>().toEqualTypeOf<boolean | Unknown>();
+expectTypeOf<Planned<S>["tags"]>().toEqualTypeOf<readonly (string | Unknown)[] | Unknown | null>();
 
-  test("reject a result that has a misspelt setting among correct ones", () => {
-    defineStep({
-      name: "test_switch",
-      description: "",
-      settings,
-      occupies: base.occupies,
-      // @ts-expect-error The setting is called `owner`.
-      read: { query, values: () => ({ value: "1", onwer: "root" }) },
-      apply: () => [],
-    });
-  });
-
-  test("reject a declaration that refers to a misspelt setting", () => {
-    const common = { name: "test_switch", description: "", apply: () => [] };
-    const rest = {
-      ...common,
-      occupies: { id: { from: ["name"], format: () => "" } },
-      read: { query, values: () => ({}) },
-    } as const;
-    const computed = { computed: true, description: "" } as const;
-    defineStep({
-      ...rest,
-      settings: {
-        ...settings,
-        correct: string({
-          ...computed,
-          follows: ["value"],
-          reveals: ["owner"],
-          twin: "size",
-          writeOnly: "live",
-        }),
-        path: {
-          ...absolutePath(),
-          identity: false,
-        },
-      },
-    });
-    // @ts-expect-error The setting is called `value`.
-    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, follows: ["vlaue"] }) } });
-    // @ts-expect-error The setting is called `owner`.
-    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, reveals: ["onwer"] }) } });
-    // @ts-expect-error The attribute is called `size`.
-    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, twin: "sise" }) } });
+// The inferred types reject misspelt and mistyped settings in every group of hooks.
+defineStep({
+  name: "test_switch",
+  description: "",
+  settings,
+  // @ts-expect-error The setting is called `value`.
+  validate: ({ config }) => (config.vlaue ? [] : []),
+  // @ts-expect-error The setting is called `name`.
+  occupies: { id: { from: ["name", "nmae"], format: () => "" } },
+  // @ts-expect-error `state` is not a boolean.
+  read: { query, values: () => ({ state: true }) },
+  plan: {
+    modify({ diff }) {
+      // @ts-expect-error The setting is called `live`.
+      diff.hasChange("lvie");
+      // @ts-expect-error `size` is a number.
+      diff.setNew("size", "1");
+    },
+    // @ts-expect-error The value may be unknown during a plan.
+    check: ({ planned }) => (planned.value?.trim() ? [] : []),
+  },
+  apply({ desired, facts, isSet }) {
     // @ts-expect-error The setting is called `live`.
-    defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, writeOnly: "lvie" }) } });
-  });
+    desired.lvie;
+    // @ts-expect-error The value may be externally managed.
+    desired.value.trim();
+    // @ts-expect-error "of" is not one of the choices.
+    desired.state === "of";
+    // @ts-expect-error The facts have no such member.
+    facts.status;
+    // @ts-expect-error The setting is called `owner`.
+    isSet("onwer");
+    return [];
+  },
+  // @ts-expect-error The setting is called `name`.
+  import: { parse: () => ({ nmae: "a" }) },
+  // @ts-expect-error The attribute is called `size`.
+  display: { title: (request) => String(request.settings.sise) },
+});
 
-  test("reject a path that refers to a misspelt setting", () => {
-    const withPath = (path: NonNullable<typeof base.occupies.paths>[number]) =>
-      defineStep({ ...base, occupies: { ...base.occupies, paths: [path] } });
-    withPath("/etc/{name}");
-    // A pattern is usually built from constants, so it is checked when the kind is defined.
-    expect(() => withPath("/etc/{nmae}")).toThrow("{nmae}");
-  });
+// The inferred types reject a result that has a misspelt setting among correct ones.
+defineStep({
+  name: "test_switch",
+  description: "",
+  settings,
+  occupies: base.occupies,
+  // @ts-expect-error The setting is called `owner`.
+  read: { query, values: () => ({ value: "1", onwer: "root" }) },
+  apply: () => [],
+});
 
-  test("reject misspelt options and mistyped defaults", () => {
-    // @ts-expect-error The option is called `required`.
-    string({ requried: true, description: "" });
-    // @ts-expect-error The default of a boolean must be a boolean.
-    bool({ optional: true, default: "true", description: "" });
-    // @ts-expect-error The default must be one of the choices.
-    oneOf(["on", "off"], { optional: true, default: "auto", description: "" });
-  });
+// The inferred types reject a declaration that refers to a misspelt setting.
+const common = { name: "test_switch", description: "", apply: () => [] };
+const rest = {
+  ...common,
+  occupies: { id: { from: ["name"], format: () => "" } },
+  read: { query, values: () => ({}) },
+} as const;
+const computed = { computed: true, description: "" } as const;
+defineStep({
+  ...rest,
+  settings: {
+    ...settings,
+    correct: string({
+      ...computed,
+      follows: ["value"],
+      reveals: ["owner"],
+      twin: "size",
+      writeOnly: "live",
+    }),
+    path: {
+      ...absolutePath(),
+      identity: false,
+    },
+  },
+});
+// @ts-expect-error The setting is called `value`.
+defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, follows: ["vlaue"] }) } });
+// @ts-expect-error The setting is called `owner`.
+defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, reveals: ["onwer"] }) } });
+// @ts-expect-error The attribute is called `size`.
+defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, twin: "sise" }) } });
+// @ts-expect-error The setting is called `live`.
+defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, writeOnly: "lvie" }) } });
+
+// The inferred types reject misspelt options and mistyped defaults.
+// @ts-expect-error The option is called `required`.
+string({ requried: true, description: "" });
+// @ts-expect-error The default of a boolean must be a boolean.
+bool({ optional: true, default: "true", description: "" });
+// @ts-expect-error The default must be one of the choices.
+oneOf(["on", "off"], { optional: true, default: "auto", description: "" });
+
+test("rejects a path that refers to a misspelt setting", () => {
+  const withPath = (path: NonNullable<typeof base.occupies.paths>[number]) =>
+    defineStep({ ...base, occupies: { ...base.occupies, paths: [path] } });
+  withPath("/etc/{name}");
+  // A pattern is usually built from constants, so it is checked when the kind is defined.
+  expect(() => withPath("/etc/{nmae}")).toThrow("{nmae}");
 });
 
 describe("settings", () => {

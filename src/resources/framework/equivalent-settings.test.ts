@@ -331,18 +331,22 @@ describe("changes the revision when a killed run may already have applied the ed
   });
 });
 
-// Conflict detection compares the settings of two steps even if validation has rejected one of them.
-test.each([...kinds])("%s compares invalid values without throwing", (_, { schema }) => {
-  const invalidValues: Readonly<Record<string, (text: string) => Plain>> = {
-    string: (text) => text,
-    list: (text) => [text],
-    set: (text) => [text],
-    map: (text) => ({ [text]: text }),
-  };
-  for (const [name, { type, equivalent }] of Object.entries(schema.attributes)) {
+const invalidValues: Readonly<Record<string, (text: string) => Plain>> = {
+  string: (text) => text,
+  list: (text) => [text],
+  set: (text) => [text],
+  map: (text) => ({ [text]: text }),
+};
+const comparisons = [...kinds].flatMap(([kind, { schema }]) =>
+  Object.entries(schema.attributes).flatMap(([name, { type, equivalent }]) => {
     const create = invalidValues[type.kind];
-    if (equivalent === undefined || create === undefined) continue;
+    return equivalent && create ? [{ setting: `${kind}.${name}`, equivalent, create }] : [];
+  }),
+);
+
+// Conflict detection compares the settings of two steps even if validation has rejected one of them.
+test("every setting compares invalid values without throwing", () => {
+  for (const { setting, equivalent, create } of comparisons)
     for (const text of ["", "rw", "[(", "-1"])
-      expect(() => equivalent(create(text), create("0644")), `${name} = "${text}"`).not.toThrow();
-  }
+      expect(() => equivalent(create(text), create("0644")), `${setting} = "${text}"`).not.toThrow();
 });

@@ -91,8 +91,8 @@ describe.each(capturedEngines)("%s", (engine) => {
     const revision = (after.value.data as ReadonlyMap<string, Value>).get("revision")!;
     expect(isUnknown(revision)).toBe(true);
     // A decision must not reveal a sensitive value.
-    for (const { path, after: shownAfter } of change.decision.edits)
-      if (formatPath(path) === "content") expect(shownAfter && unmarkDeep(shownAfter).paths).not.toEqual([]);
+    const edit = change.decision.edits.find(({ path }) => formatPath(path) === "content");
+    expect(unmarkDeep(edit!.after!).paths).not.toEqual([]);
   });
 
   test("a refresh-only plan lists drifted, missing and unchanged instances", () => {

@@ -331,7 +331,10 @@ describe("file created for the line", () => {
     });
     if (removal?.do !== "script") throw new Error("not a script");
     writeFileSync(join(root, "plain"), "written meanwhile");
-    expect(spawnSync("/bin/sh", [], { input: removal.script.text }).status).toBe(1);
+    expect(spawnSync("/bin/sh", [], { input: removal.script.text, encoding: "utf8" })).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("cause=edit-conflict"),
+    });
     expect(readdirSync(root)).toEqual(["link", "plain"]);
   });
 });

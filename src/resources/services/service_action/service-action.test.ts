@@ -163,7 +163,10 @@ esac`;
 
   test("polls a forking service that has no main process", () => {
     const forked = "MainPID=0 Type=forking Result=success ActiveState=active";
-    expect(runAction("restart", [forked, "Type=forking ActiveState=failed"]).status).toBe(1);
+    expect(runAction("restart", [forked, "Type=forking ActiveState=failed"])).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("no such port"),
+    });
   });
 
   test("accepts a service that systemd restarts after a successful exit", () => {
