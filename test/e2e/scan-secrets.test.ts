@@ -5,6 +5,7 @@ import { expect, test, vi } from "vitest";
 import { createEncryptionTools, hasEncryptionTools } from "../engines/decryption/encryption-tools.ts";
 import { enableServerPackages } from "../support/lab/base-files.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
+import { readUnpacked } from "../support/secret-traces.ts";
 import { conn3x, conn3xWithEnvironment } from "./conn3x.ts";
 
 vi.setConfig({ testTimeout: 200_000 });
@@ -73,7 +74,7 @@ printf 'local\\tall é \${x}\\r\\n\\n' >/etc/hba; printf 'e\\314\\201 \\n' >/etc
       expect(applied.output).toContain("Apply complete! 0 of 1 host changed.");
       const written = readdirSync(directory, { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())
-        .map(({ parentPath, name }) => readFileSync(join(parentPath, name), "utf8"));
+        .map(({ parentPath, name }) => readUnpacked(join(parentPath, name)));
       expect([scan.output, applied.output, ...written].join()).not.toContain("tulip");
     },
   );

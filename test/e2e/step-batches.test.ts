@@ -274,7 +274,10 @@ exec /bin/${tool} "$@"
 END
 chmod +x ${standIn}`);
     configure(steps("file", ...names.map((name) => ({ path: `/srv/l/${name}`, content: "x" }))));
-    expect((await conn3x(directory, "apply", "-auto-approve")).status).toBe(1);
+    expect(await conn3x(directory, "apply", "-auto-approve")).toMatchObject({
+      status: 1,
+      output: expect.stringContaining("Connection to the host was lost"),
+    });
     await must(`sed -i /^kill/d ${standIn}; touch /run/go-on`);
     await expect.poll(() => must("ls -A /srv/l")).toBe(`${names.join("\n")}\n`);
     const { status, output } = await conn3x(directory, "destroy", "-auto-approve");

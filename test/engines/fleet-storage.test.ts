@@ -169,7 +169,9 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     await record(backend, "hunter3");
     expect(await listKeys(storage.openState("a-1"))).toEqual(["hunter2", "hunter3"]);
     expect(readdirSync(".")).toEqual([]);
-    for (const stored of await server.dump(settings)) {
+    const objects = await server.dump(settings);
+    expect(objects).not.toEqual([]);
+    for (const stored of objects) {
       expect(String(stored)).not.toContain("hunter");
       const data = stored.subarray(stored.indexOf("\n") + 1);
       if (data.length > 0) expect(() => gunzipSync(data)).toThrow();

@@ -65,6 +65,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     const metadata = JSON.parse(String(readZipEntry(read("harmless"), "conn3x.json")));
     const expected = await conn3x("lint", "-plan=plan.json");
     expect(expected.status).toBe(1);
+    expect(expected.stdout + expected.stderr).toContain("[security/world-writable]");
     for (const mode of ["destroy", "refresh-only"]) {
       const entry = Buffer.from(JSON.stringify({ ...metadata, mode }));
       writeFileSync(join(directory, "forged"), withZipEntry(read("tfplan"), "conn3x.json", entry)!);

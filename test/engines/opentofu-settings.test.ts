@@ -112,10 +112,16 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     for (const name of ["saved", "terraform.tfstate"])
       expect(JSON.parse(read(name))).toHaveProperty("encrypted_data");
     const records = readdirSync(join(site.directory, "terraform.tfstate.history"));
+    expect(records.length).toBeGreaterThan(1);
     for (const name of records.filter((one) => one !== ".gitignore"))
       expect(JSON.parse(read(`terraform.tfstate.history/${name}`))).toHaveProperty("encrypted_data");
     expect(await conn3x("history")).toMatch(/ state push .*\n.* apply /);
     expect(readdirSync(temporary)).toEqual([]);
+
+    // The wrapper does find the secret in a temporary file.
+    writeFileSync(join(temporary, "control"), secret);
+    await conn3x("plan");
+    expect(read("leaks")).toContain("./tmp/control\n");
   });
 });
 

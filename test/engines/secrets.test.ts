@@ -15,6 +15,7 @@ import {
 } from "../integration/cli/planted-secrets.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
+import { readUnpacked } from "../support/secret-traces.ts";
 import { findEngines, withTitles } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });
@@ -58,8 +59,9 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     site.write(circuit(site, failing));
     const failed = await runWithoutLeaks(1, "apply", "-auto-approve");
     expect(failed.stdout + failed.stderr).toContain("output hidden");
+    expect(readUnpacked(join(site.directory, "terraform.tfstate"))).toContain(allSecrets.content);
     for (const { name, parentPath } of filesIn(site.directory)) {
-      const text = readFileSync(join(parentPath, name), "latin1");
+      const text = readUnpacked(join(parentPath, name));
       const secrets = name.startsWith("terraform.tfstate") ? loginSecrets : allSecrets;
       for (const value of Object.values(secrets))
         expect(text.includes(value), `${name} contains ${value}`).toBe(false);

@@ -2,23 +2,19 @@
  * Tests write-only settings with OpenTofu and Terraform. An ephemeral variable must reach the host without appearing in
  * a plan or state. The resulting state must be interchangeable with the embedded engine's.
  */
-import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { reusedProgram as program } from "../support/program.ts";
+import { expectNoTrace, expectNoTraceInFile } from "../support/secret-traces.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });
 
 const secrets = ["0ne-pl4nted-secret", "an0ther-pl4nted-secret"] as const;
-const traces = secrets.flatMap((secret) => {
-  const hash = createHash("sha256").update(secret).digest();
-  return [secret, Buffer.from(secret).toString("base64"), hash.toString("hex"), hash.toString("base64")];
-});
 
 let provider: { directory: string };
 let site: Site;
@@ -47,9 +43,8 @@ const circuit = ({ circuit: text }: Site): string =>
 const onHost = () => readFileSync(site.path("srv/site/token"), "utf8");
 const token = 'conn3x_file.web__token["web1"]';
 
-function expectNoTrace(what: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${what} contains ${trace}`).toBe(false);
-}
+const expectNoTraceIn = (name: string): void =>
+  expectNoTraceInFile(join(site.directory, name), secrets, "srv/site/token");
 
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test("writes an ephemeral value to the host without storing it", async () => {
@@ -61,18 +56,16 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     const w = workspace;
     const plan = async () => {
       const planned = await w.plan();
-      expectNoTrace("plan", planned.stdout + planned.stderr + JSON.stringify(planned.plan));
+      expectNoTrace("plan", planned.stdout + planned.stderr + JSON.stringify(planned.plan), secrets);
       return planned;
     };
-    const stored = () =>
-      expectNoTrace("state", readFileSync(join(site.directory, "terraform.tfstate"), "utf8"));
 
     expect((await plan()).status).toBe(2);
-    expectNoTrace("plan file", readFileSync(join(site.directory, "tfplan"), "latin1"));
+    expectNoTraceIn("tfplan");
     const applied = await w.apply();
     expect(applied.status, applied.stderr).toBe(0);
     expect(onHost()).toBe(secrets[0]);
-    stored();
+    expectNoTraceIn("terraform.tfstate");
     expect((await plan()).status).toBe(0);
 
     writeFileSync(site.path("srv/site/token"), "by hand");
@@ -93,7 +86,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     // If the value changes between plan and apply, the value at apply time is written.
     expect((await later.apply()).status).toBe(0);
     expect(onHost()).toBe(secrets[1]);
-    stored();
+    expectNoTraceIn("terraform.tfstate");
     expect((await later.run(["plan", "-detailed-exitcode"])).status).toBe(0);
     expect((await later.destroy()).status).toBe(0);
     expect(() => onHost()).toThrow();
@@ -117,7 +110,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       expect(
         (await run("plan", "-out=saved", '-replace=conn3x_file.web__page["web1"]', ...given)).status,
       ).toBe(0);
-      expectNoTrace("plan file", readFileSync(join(site.directory, "saved"), "latin1"));
+      expectNoTraceIn("saved");
       const without = await run("apply", "saved");
       expect([without.status, without.stderr]).toEqual([
         1,
@@ -134,7 +127,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
         cwd: site.directory,
         env: { TF_CLI_CONFIG_FILE: "/dev/null", TF_VAR_secret: secrets[0] },
       });
-      expectNoTrace(args.join(" "), stdout + stderr);
+      expectNoTrace(args.join(" "), stdout + stderr, secrets);
       expect([args, stderr]).toEqual([args, expect.not.stringContaining("Error")]);
       return { status, stdout };
     };

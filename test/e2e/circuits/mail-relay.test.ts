@@ -63,10 +63,10 @@ describeLab("the mail_relay circuit", { timeout: 600_000 }, () => {
     configure();
     await project.follow("circuits/mail_relay");
 
+    const findPassword = "grep -rl HUSH /etc/postfix /var/lib/conn3x* || true";
+    expect(await host.must(findPassword)).toContain("/etc/postfix/");
     project.configure("");
     await project.apply();
-    expect(await host.must("ss -Hltn sport = :25; grep -rl HUSH /etc/postfix /var/lib/conn3x* || true")).toBe(
-      "",
-    );
+    expect(await host.must(`ss -Hltn sport = :25; ${findPassword}`)).toBe("");
   });
 });

@@ -60,7 +60,8 @@ describeLab("outdated services", { timeout: 300_000 }, () => {
     await host.must(`${replaceLibrary}; rm /run/windows`);
     await patch(restart);
     expect(await host.must("uniq /run/windows | wc -l; rm /run/windows")).toBe("2\n");
-    expect(await patch(restart)).not.toContain("before on web1: Ran");
+    await patch(restart);
+    await host.must("[ ! -e /run/windows ]");
 
     await host.must(replaceLibrary);
     project.configure(`step "tool" {\nnotify = [handler.first]\npackage { name = "tree" }\n}

@@ -92,7 +92,9 @@ describeLab("a changed login", () => {
       await project.configure(
         renderHost(host) + renderLogin(lab.lab).replace(lab.lab.knownHostsFile, revoked),
       );
-      expect(await project.run(["destroy", "-auto-approve"])).toMatchObject({ status: 1 });
+      const { status, output } = await project.run(["destroy", "-auto-approve"]);
+      expect(status, output).toBe(1);
+      expect(output.replace(/[\s│]+/g, " ")).toContain(`which is revoked in ${revoked} line 1`);
       expect(await inspect(host)).toBe(configured);
     },
   );

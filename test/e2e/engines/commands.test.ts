@@ -93,7 +93,10 @@ describeLab("conn3x -engine, commands", () => {
         await hosts()[1].mend();
       }
       writeFileSync(join(directory(), "terraform.tfstate"), "{");
-      expect((await withEngine("drift")).status).toBe(1);
+      expect(await withEngine("drift")).toMatchObject({
+        status: 1,
+        output: expect.stringContaining("Invalid state file"),
+      });
     });
 
     test("a rollout shows one plan and then applies each batch in turn", async () => {

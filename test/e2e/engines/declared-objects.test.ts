@@ -85,7 +85,7 @@ describeLab("declared objects", { timeout: 600_000 }, () => {
       const some = ["key", "port", "file", "cron"] as const;
       await succeed(declare("old", some));
       const renamed = command("test -e /srv/ready") + declare("new", some);
-      expect((await apply(renamed)).status).toBe(1);
+      expect(await apply(renamed)).toMatchObject({ status: 1, output: expect.stringContaining("status 1") });
       expect(await listExisting()).toBe(some.join(" "));
       await sh("touch /srv/ready");
       await succeed(renamed);

@@ -142,6 +142,7 @@ describeLab(
       const before = { tools: revisions("tools"), config: revisions("config") };
       expect(await restarts(() => apply({ config: "two" }))).toEqual([true, true]);
       expect(revisions("tools")).toEqual(before.tools);
+      expect(Object.keys(before.config)).toHaveLength(lab.hosts.length);
       for (const [key, revision] of Object.entries(revisions("config")))
         expect(revision).not.toBe(before.config[key]);
       for (const host of lab.hosts) expect(await host.must("cat /run/lab-web/served")).toBe("two\n");

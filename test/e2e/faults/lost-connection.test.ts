@@ -102,7 +102,10 @@ user {\nname = each.key\nhome = "/srv/\${each.value}/\${each.key}"\n}\n}\n`;
       await must(`groupadd -g 4321 early; cd /srv; mkdir root plain
 for owner in root plain; do mount -t tmpfs -o ro,mode=755,uid=$(id -u $owner) none $owner; done`);
       for (const owner of ["root", "plain"]) {
-        expect((await apply(step)).status).toBe(1);
+        expect(await apply(step)).toMatchObject({
+          status: 1,
+          output: expect.stringContaining(`/srv/${owner}/`),
+        });
         await must(`mount -o remount,rw /srv/${owner}`);
       }
       const { status, output } = await apply(step);

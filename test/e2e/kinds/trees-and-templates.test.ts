@@ -193,7 +193,10 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
       expect(JSON.parse(await cat(`${purged}/a.json`))).toEqual({ a: { b: [1], c: null } });
     }
     await run(0, "plan", "-detailed-exitcode");
-    expect(readFileSync(join(directory, "terraform.tfstate"), "utf8")).not.toContain("conn3x_template");
+    const { resources } = JSON.parse(readFileSync(join(directory, "terraform.tfstate"), "utf8"));
+    expect(resources).toContainEqual(
+      expect.objectContaining({ type: "conn3x_file", name: expect.stringMatching(/__template$/) }),
+    );
   }, 300_000);
 
   test("a plan after an import hides a replaced secret and warns about a step that will fail", async () => {

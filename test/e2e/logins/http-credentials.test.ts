@@ -107,7 +107,10 @@ describeLab("write-only credentials for HTTP", { timeout: 600_000 }, () => {
     commit("two");
     await apply(steps, second);
     expect(await host().must(`cat ${path}/file`)).toBe("two");
-    expect(await host().must(`grep -rl pl4nted /root /tmp ${path} || :`)).toBe("");
+    await host().must("cat >/root/control", second);
+    expect(await host().must(`grep -rl pl4nted /root /tmp ${path}; rm /root/control`)).toBe(
+      "/root/control\n",
+    );
     await apply("", second);
     await host().must(`[ ! -e ${path} ]`);
   });

@@ -157,9 +157,9 @@ circuit "web" {
     for (const text of [applied.output, planned.output, stored]) expect(text).not.toContain(becomePassword);
     for (const host of lab.hosts) {
       expect(await host.must("cat /etc/note")).toBe("x");
-      expect((await host.exec(`journalctl -q | grep -F '${becomePassword}' | grep -v careful:`)).stdout).toBe(
-        "",
-      );
+      const journal = await host.must("journalctl --sync; journalctl -q | grep -v careful:");
+      expect(journal).toContain("Accepted publickey");
+      expect(journal).not.toContain(becomePassword);
     }
     expect(await conn3x(directory, "destroy", "-auto-approve")).toMatchObject({ status: 0 });
   });

@@ -82,7 +82,11 @@ describeLab("the secrets of a circuit", { timeout: 300_000 }, () => {
     test("are not written to a world-readable file", async () => {
       const { run } = open();
       const file = (value: string) => step("file", `path = "/etc/a"; content = "a=\${${value}}"`);
-      for (const value of [token, pw]) expect((await run(file(value))).status).toBe(1);
+      for (const value of [token, pw])
+        expect(await run(file(value))).toMatchObject({
+          status: 1,
+          output: expect.stringContaining("Secret readable by other users"),
+        });
       expect((await lab.hosts[0].exec("test -e /etc/a")).status).toBe(1);
       expect((await run(file(`substr(nonsensitive(${token}), 12, 8)`))).status).toBe(0);
       expect(await lab.hosts[0].must("cat /etc/a")).toBe(`a=${generated.slice(12)}`);

@@ -7,10 +7,10 @@ import { startVault } from "../../engines/ephemeral/vault-server.ts";
 import { findTestProgram } from "../../engines/programs.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { builtProgram } from "../../support/program.ts";
+import { collectFiles, type Evidence, findLeaks } from "../../support/secret-traces.ts";
 import { decodeHistory } from "../../support/temporal.ts";
 import { createWorkerFixture, hasFleetServers, useFleetServers } from "../fleet/worker-fixture.ts";
 import { labels, plantCanaries, renderCanaries, type SecretStores } from "./canaries.ts";
-import { collectFiles, type Evidence, findLeaks } from "./secret-traces.ts";
 
 const [vault, sops, ageKeygen] = (["vault", "sops", "age-keygen"] as const).map(findTestProgram);
 

@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect } from "vitest";
 import type { TestHosts } from "../../support/lab/host.ts";
+import { findLeaks } from "../../support/secret-traces.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-import { findLeaks } from "./secret-traces.ts";
 
 /** The default value of `var.pw`. */
 export const canary = "C4nary-of-the-host";
@@ -43,6 +43,7 @@ systemctl show '*' 2>&1
 cat /proc/[0-9]*/cmdline 2>/dev/null
 true
 END`);
+      expect(visible).toContain("sshd");
       const evidence = new Map<string, string>(executions.map((line, i) => [`execution ${i}`, line]));
       return findLeaks(evidence.set("the view of nobody", visible), { canary });
     },

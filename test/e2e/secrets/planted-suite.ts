@@ -7,10 +7,10 @@ import { beforeAll, describe, expect, test } from "vitest";
 import type { Runner } from "../../engines/apply-with.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { labHosts } from "../../support/lab/for-tests.ts";
+import { findLeaks } from "../../support/secret-traces.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
 import type { PlantedCase, PlantedGroup } from "./planted-cases.ts";
-import { findLeaks } from "./secret-traces.ts";
 import { type EngineUse, filterTrace, traceOptions, traceProject } from "./traced-project.ts";
 
 const getKey = ({ kind }: PlantedCase, setting: string): string => `${kind}.${setting}`;

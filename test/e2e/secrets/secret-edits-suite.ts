@@ -3,11 +3,11 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
+import { collectFiles, type Evidence, findLeaks } from "../../support/secret-traces.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { conn3xWithEnvironment } from "../conn3x.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
 import { createKindFixture } from "../kind-fixture.ts";
-import { collectFiles, type Evidence, findLeaks } from "./secret-traces.ts";
 
 export const secrets = { first: "Fir5t/pw+4711", second: "Sec0nd/pw+4712", manual: "Manua1/pw+4713" };
 

@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { findLeaks } from "../../support/secret-traces.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
 import { createSecretEditFixture, defineSecretEditTests, secretKey, secrets } from "./secret-edits-suite.ts";
-import { findLeaks } from "./secret-traces.ts";
 
 describeLab("secret forms of edits", () => {
   const fixture = createSecretEditFixture();

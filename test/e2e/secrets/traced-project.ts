@@ -4,8 +4,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { providerAddress } from "../../../provider/server/handshake.ts";
+import { collectFiles, type Evidence } from "../../support/secret-traces.ts";
 import { cliFile, providerFile } from "../conn3x.ts";
-import { collectFiles, type Evidence } from "./secret-traces.ts";
 
 /** The options with which strace records every argument list, and every write together with the path of its file. */
 export const traceOptions =

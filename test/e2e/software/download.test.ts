@@ -103,7 +103,9 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
     };
     const stored = await settled("download", file);
     expect(await sh("cat /srv/private")).toBe('Bearer t0ps3cret|a "b" \\c');
-    expect(`${await sh("cat /tmp/arguments")}${JSON.stringify(object(stored))}`).not.toContain("t0ps3cret");
+    const processArguments = await sh("cat /tmp/arguments");
+    expect(processArguments).toMatch(/curl|wget/);
+    expect(`${processArguments}${JSON.stringify(object(stored))}`).not.toContain("t0ps3cret");
     const rotated = await made("download", { ...file, authorization: "Bearer an0ther" }, stored);
     expect(object(rotated).revision).toBe(object(stored).revision);
     expect(

@@ -196,6 +196,7 @@ describeLab("bastions", () => {
     const session = connect({ bastions: [first] });
     const [from, , , , user] = await queryConnection(session);
     expect([from, user]).toEqual([gate().address, "deploy"]);
+    expect(commandLines()).toContain(gate().address);
     expect(commandLines()).not.toContain(password);
     expect(privateFiles()).not.toContain(password);
     expect(privateFiles()).toContain("-W");

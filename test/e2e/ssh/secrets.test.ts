@@ -1,9 +1,9 @@
 /** @module Uses secrets in every type of login and request, and then searches both machines for leaks. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
@@ -26,28 +26,28 @@ const secrets = {
   stdin: "zq-stdin-9d8e7f",
   fact: "zq-fact-2b3c4d",
 } as const;
+/** A value of the same form that the test exposes on purpose. Each search must find it, and nothing else. */
+const control = "zq-control-00c0de";
 const pattern = "zq-[a-z]*-[0-9a-f]\\{6\\}";
 
 /**
- * Polls the arguments of all local processes for secrets. The returned function stops polling and returns the matches.
+ * Polls the arguments of all local processes until the test ends. The returned set receives the secrets in them.
  */
-function watchArguments(): () => string[] {
+function watchArguments(): ReadonlySet<string> {
   const seen = new Set<string>();
   const look = (): void => {
     for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
       try {
         const line = readFileSync(`/proc/${pid}/cmdline`, "latin1");
-        if (/zq-[a-z]+-[0-9a-f]{6}/.test(line)) seen.add(line);
+        for (const [secret] of line.matchAll(/zq-[a-z]+-[0-9a-f]{6}/g)) seen.add(secret);
       } catch {
         // The process has already exited.
       }
     }
   };
   const timer = setInterval(look, 20);
-  return () => {
-    clearInterval(timer);
-    return [...seen];
-  };
+  onTestFinished(() => clearInterval(timer));
+  return seen;
 }
 
 const directory = mkdtempSync(join(tmpdir(), "test-secrets-"));
@@ -72,7 +72,7 @@ describeLab("secrets", () => {
       `cat >/root/watch; (setsid sh /root/watch >/root/watched 2>&1 &)`,
       `while [ ! -e /root/stop ]; do cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep -o 'zq-[a-z]*-[0-9a-f]*'; done`,
     );
-    const stop = watchArguments();
+    const seenLocally = watchArguments();
     const base: Partial<SshLoginSettings> = {
       host: "web1",
       user: "plain",
@@ -129,7 +129,14 @@ describeLab("secrets", () => {
     for (const login of logins) await use(login);
     // PAM delays each failure for seconds, during which the watchers occupy a core.
     await Promise.all(failingLogins.map(use));
-    await host().must("touch /root/stop; sleep 0.5; journalctl --sync; true");
+    // The controls come last, so they also prove that both watchers ran until the end.
+    const exposing = spawn("sh", ["-c", "read line", control]);
+    onTestFinished(() => void exposing.kill());
+    await expect.poll(() => [...seenLocally]).toContain(control);
+    await host().must(
+      `timeout 30 sh -c 'until grep -q "$0" /root/watched; do sleep 0.1; done' ${control}
+       touch /root/stop; logger ${control}; sleep 0.5; journalctl --sync`,
+    );
 
     expect(succeeded).toBe(6);
     expect(messages.filter((text) => /zq-/.test(text))).toEqual([]);
@@ -137,17 +144,21 @@ describeLab("secrets", () => {
       messages.filter((text) => /rejected the become_password|refused the login|passphrase/.test(text))
         .length,
     ).toBeGreaterThan(5);
-    expect(stop()).toEqual([]);
-    expect(await host().must("cat /root/watched")).toBe("");
-    expect(await host().must(`journalctl -q -o cat --no-pager | grep -a '${pattern}'; true`)).toBe("");
+    expect([...seenLocally]).toEqual([control]);
+    expect(await host().must("sort -u /root/watched")).toBe(`${control}\n`);
+    expect(await host().must(`journalctl -q -o cat --no-pager | grep -ao '${pattern}' | sort -u`)).toBe(
+      `${control}\n`,
+    );
     await host().must("rm -f /root/small /root/large");
     // As docs/security.md states, log_input records the content of files. No other file may contain a secret.
     const recorded = await host().must(
       "find /var/log/sudo-io -name stdin -exec zcat -f {} + 2>/dev/null; true",
     );
     expect(recorded.includes(secrets.content)).toBe(true);
-    const left = `grep -arl '${pattern}' /tmp /var/tmp /run /home /root /var/log /etc /dev/shm /srv --exclude-dir=sudo-io 2>/dev/null; true`;
-    expect(await host().must(left)).toBe("");
+    const left = `grep -aro '${pattern}' /tmp /var/tmp /run /home /root /var/log /etc /dev/shm /srv --exclude-dir=sudo-io 2>/dev/null; true`;
+    const matches = (await host().must(left)).trimEnd().split("\n");
+    expect(matches).toContain(`/root/watched:${control}`);
+    expect(matches.filter((match) => !match.endsWith(`:${control}`))).toEqual([]);
     expect(
       readdirSync(tmpdir())
         .filter((name) => name.startsWith("conn3x-"))

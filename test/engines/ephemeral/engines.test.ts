@@ -12,6 +12,7 @@ import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.t
 import { followPage } from "../../integration/cli/follow-page.ts";
 import type { Program } from "../../support/program.ts";
 import { reusedProgram } from "../../support/program.ts";
+import { readUnpacked } from "../../support/secret-traces.ts";
 import { applyWith, type Runner } from "../apply-with.ts";
 import { findEngines, withTitles } from "../engine.ts";
 import { findTestProgram } from "../programs.ts";
@@ -69,7 +70,7 @@ const findLeaks = ({ directory }: Workspace): readonly string[] =>
   readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && entry.parentPath !== join(directory, "out"))
     .map((entry) => join(entry.parentPath, entry.name))
-    .filter((path) => readFileSync(path).includes("planted-"));
+    .filter((path) => readUnpacked(path).includes("planted-"));
 
 const conn3x = async ({ directory }: Workspace, ...args: readonly string[]) => {
   const { status, stdout, stderr } = await program.run(args, { cwd: directory });

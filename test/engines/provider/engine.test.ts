@@ -166,20 +166,21 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
   });
 
   it("stores nothing after a failed create, and keeps the prior state after a failed update or delete", async () => {
+    const thrown = { status: 1, stderr: expect.stringContaining("Internal error in Conn3x") };
     const { write, apply, state } = open(note("a", `name = "a"\ntext = "throw in apply"`));
-    expect((await apply()).status).toBe(1);
+    expect(await apply()).toMatchObject(thrown);
     expect((await state()).values).toBeUndefined();
     write("main.tf", required + note("a", `name = "a"\ntext = "before"`));
     await expectSuccess(apply());
     write("main.tf", required + note("a", `name = "a"\ntext = "throw in apply"`));
-    expect((await apply()).status).toBe(1);
+    expect(await apply()).toMatchObject(thrown);
     const kept = findStateInstance(await state(), "conn3x_note.a");
     expect(kept?.values.text).toBe("before");
     expect(kept?.tainted).toBeUndefined();
     write("main.tf", required + note("a", `name = "a"\ntext = "stays whatever happens"`));
     await expectSuccess(apply());
     write("main.tf", required);
-    expect((await apply()).status).toBe(1);
+    expect(await apply()).toMatchObject(thrown);
     expect(findStateInstance(await state(), "conn3x_note.a")?.values.text).toBe("stays whatever happens");
   });
 
@@ -212,9 +213,12 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
       "terraform_data cannot be moved to conn3x_note",
     );
     write("main.tf", `${required}data "conn3x_x" "x" {}\n`);
-    expect((await plan()).status).toBe(1);
+    expect(await plan()).toMatchObject({ status: 1, stderr: expect.stringContaining("Invalid data source") });
     write("main.tf", `${required}output "f" { value = provider::conn3x::f() }\n`);
-    expect((await plan()).status).toBe(1);
+    expect(await plan()).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/Function not found|Unknown provider function/),
+    });
   });
 
   it("writes logs in a format that the engine parses", async () => {

@@ -43,7 +43,10 @@ const listFiles = (path: string): readonly string[] => readdirSync(join(director
 
 test("writes compiled files next to the circuit files, and removes them when the circuit files are deleted", async () => {
   writeModuleCalls("./modules/a", "../shared");
-  expect(await compile("-check")).toMatchObject({ status: 1 });
+  expect(await compile("-check")).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining("main.circuit.tf is not up to date"),
+  });
   expect(await compile()).toMatchObject({ status: 0, stderr: "" });
   expect(listFiles("root")).toEqual(["conn3x_override.tf", "main.circuit.hcl", "main.circuit.tf", "modules"]);
   expect(listFiles("root/modules/a")).toEqual(["a.circuit.hcl", "a.circuit.tf", "conn3x_override.tf"]);

@@ -2,25 +2,20 @@
  * Tests that ephemeral variables reach hosts but never appear in the output, the state, a saved plan or a log. Applying
  * a saved plan requires their values again.
  */
-import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { bundleProgram, type Program } from "../../support/program.ts";
+import { expectNoTrace, listFilesWithTrace } from "../../support/secret-traces.ts";
 import { openSite, type Site } from "./site.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 
 const secrets = ["0ne-pl4nted-secret", "an0ther-pl4nted-secret"] as const;
-const traces = secrets.flatMap((secret) => {
-  const hash = createHash("sha256").update(secret).digest();
-  return [secret, Buffer.from(secret).toString("base64"), hash.toString("hex"), hash.toString("base64")];
-});
 
 let program: Program;
 let site: Site;
-beforeAll(async () => {
+beforeEach(async () => {
   [program, site] = await Promise.all([bundleProgram(), openSite()]);
   site.write(
     site.circuit
@@ -29,27 +24,11 @@ beforeAll(async () => {
       .replace(/content = var\.secret\n/, "secret_content = local.token\n"),
   );
 });
-afterAll(async () => {
+afterEach(async () => {
   await site?.remove();
 });
 
 const readHostToken = () => readFileSync(site.path("srv/site/token"), "utf8");
-
-function expectNoTrace(source: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${source} contains ${trace}`).toBe(false);
-}
-
-function expectNoTraceInFiles(directory = site.directory): void {
-  for (const name of readdirSync(directory)) {
-    const path = join(directory, name);
-    if (statSync(path).isDirectory()) expectNoTraceInFiles(path);
-    else {
-      const bytes = readFileSync(path);
-      const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
-      expectNoTrace(name, (isPacked ? gunzipSync(bytes) : bytes).toString("latin1"));
-    }
-  }
-}
 
 /** Runs `conn3x` and checks that the secret did not leak. If `secret` is undefined, the variable is left unset. */
 async function run(secret: string | undefined, ...args: readonly string[]) {
@@ -57,8 +36,8 @@ async function run(secret: string | undefined, ...args: readonly string[]) {
     cwd: site.directory,
     env: secret === undefined ? {} : { TF_VAR_secret: secret },
   });
-  expectNoTrace(args.join(" "), outcome.stdout + outcome.stderr);
-  expectNoTraceInFiles();
+  expectNoTrace(args.join(" "), outcome.stdout + outcome.stderr, secrets);
+  expect(listFilesWithTrace(site.directory, secrets)).toEqual([]);
   return outcome;
 }
 
@@ -69,6 +48,8 @@ test("writes an ephemeral value to the host and detects changes without storing 
 
   const applied = await run(secrets[0], "apply", "-auto-approve", "-v", "-log=log");
   expect([applied.status, readHostToken()]).toEqual([0, `<${secrets[0]}>`]);
+  // The same search finds the secret on the host.
+  expect(listFilesWithTrace(site.path("srv/site"), secrets)).toEqual(["token"]);
   expect((await run(secrets[0], "plan", "-detailed-exitcode", "-plan-json=plan.json")).status).toBe(0);
   expect(JSON.parse(readFileSync(join(site.directory, "plan.json"), "utf8")).variables).toEqual({
     text: { value: "hello" },
@@ -83,6 +64,7 @@ test("writes an ephemeral value to the host and detects changes without storing 
 
 test("requires the ephemeral value again to apply a saved plan", async () => {
   const [before, after] = secrets;
+  expect((await run(before, "apply", "-auto-approve")).status).toBe(0);
   expect((await run(before, "plan", "-var=text=other", "-out=tfplan")).status).toBe(0);
   expect((await run(undefined, "show", "tfplan")).stdout).toContain(
     "its content changed in the configuration",

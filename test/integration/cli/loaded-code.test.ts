@@ -62,6 +62,12 @@ test.each([
   expect(loaded.map(({ name }) => name)).not.toContain("package:valibot");
 });
 
+test("the recorder reports kinds and packages by the names that the test above expects", async () => {
+  const names = (await listLoaded("plan")).map(({ name }) => name);
+  expect(names).toContainEqual(expect.stringMatching(/^src\/resources\/files\//));
+  expect(names).toContainEqual(expect.stringMatching(/^package:/));
+});
+
 test("an installation that only plans gets a code cache, which remains valid in a copy and recovers from damage", async () => {
   // Other tests use the same program, and its cache.
   const copy = join(cwd, "installation");

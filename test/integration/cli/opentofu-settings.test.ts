@@ -74,6 +74,8 @@ describe("the documented table", () => {
     const { run } = createProject({ "main.tf": main });
     const withStatus = (status: string) =>
       opentofuVariables.filter((name) => documentedStatus(name) === status);
+    expect(withStatus("refused")).not.toEqual([]);
+    expect(withStatus("ignored")).not.toEqual([]);
     for (const name of withStatus("refused")) {
       const { status, stderr } = await run("apply -auto-approve", { [name]: "-x" });
       expect([status, stderr]).toEqual([1, expect.stringContaining(name)]);
@@ -174,7 +176,11 @@ describe("state encryption without a method", () => {
       '{"serial":1,"lineage":"x","meta":{},"encrypted_data":"YQ==","encryption_version":"v0"}',
     );
     const before = contents();
-    for (const command of writing.slice(0, 2)) expect((await run(command)).status, command).toBe(1);
+    for (const command of writing.slice(0, 2))
+      expect(await run(command), command).toMatchObject({
+        status: 1,
+        stderr: expect.stringContaining("State file is encrypted"),
+      });
     expect(contents()).toEqual(before);
   });
 

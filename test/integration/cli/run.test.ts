@@ -281,7 +281,10 @@ describe("commands in a local directory", () => {
     expect([status, stdout.includes("Conn3x is ready. Circuits: web; 3 resources.")]).toEqual([0, true]);
     expect(await conn3x(["fmt", "-check"])).toMatchObject({ status: 0 });
     expect(await conn3x(["validate"])).toMatchObject({ status: 0, stderr: "" });
-    expect(await conn3x(["init", "-example"])).toMatchObject({ status: 1 });
+    expect(await conn3x(["init", "-example"])).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("Destination already exists"),
+    });
     expect(await conn3x(["init"])).toMatchObject({ status: 0 });
   });
 

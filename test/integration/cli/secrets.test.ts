@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleProgram, type Outcome, type Program } from "../../support/program.ts";
+import { readUnpacked } from "../../support/secret-traces.ts";
 import {
   allSecrets,
   circuit,
@@ -139,7 +140,10 @@ test("error messages contain no secrets", async () => {
       cwd: site.directory,
     },
   );
-  expect(missing.status).toBe(1);
+  expect(missing).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("Value for undeclared variable"),
+  });
   expectNoSecrets(missing, "plan with variables");
 });
 
@@ -151,14 +155,14 @@ test("files with sensitive values are readable only by their owner, and the stat
   expect(names).toEqual(expect.arrayContaining(["terraform.tfstate", "saved", "plan.json"]));
   for (const name of names) {
     const path = join(site.directory, name);
-    const text = readFileSync(path, "latin1");
+    const text = readUnpacked(path);
     const stored = name.startsWith("terraform.tfstate");
     if (stored) for (const value of Object.values(loginSecrets)) expect(text, name).not.toContain(value);
     const holds = Object.values(allSecrets).some((value) => text.includes(value));
     if (holds || stored) expect([name, statSync(path).mode & 0o077]).toEqual([name, 0]);
   }
-  const state = readFileSync(join(site.directory, "terraform.tfstate"), "utf8");
-  expect(state).toContain(secrets.content);
+  for (const name of ["terraform.tfstate", "saved"])
+    expect(readUnpacked(join(site.directory, name)), name).toContain(secrets.content);
   const json = await run("show", "-json");
   for (const value of Object.values(loginSecrets)) expect(json.stdout).not.toContain(value);
   await runWithoutLeaks(0, "destroy", "-json", "-auto-approve");
@@ -210,7 +214,7 @@ test("X11: files left by a killed apply, -log and conn3x run contain no login se
   );
   for (const { name, parentPath } of left) {
     const path = join(parentPath, name);
-    const text = readFileSync(path, "latin1");
+    const text = readUnpacked(path);
     for (const value of Object.values(loginSecrets))
       expect(text.includes(value), `${path} has ${value}`).toBe(false);
     const holds = Object.values(secrets).some((value) => text.includes(value));

@@ -172,7 +172,10 @@ describe("init -module", () => {
   });
 
   test("is required for a directory argument", async () => {
-    expect((await run("init", "site")).status).toBe(1);
+    expect(await run("init", "site")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("Conflicting options"),
+    });
     expect(existsSync(join(directory, "site"))).toBe(false);
   });
 });

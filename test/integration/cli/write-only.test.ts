@@ -2,31 +2,27 @@
  * Tests that a write-only value is never printed, stored or logged, whether as plain text, a hash or base64. This
  * includes the files that contain other sensitive values by design.
  */
-import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { bundleProgram, type Program } from "../../support/program.ts";
+import { expectNoTrace, listFilesWithTrace } from "../../support/secret-traces.ts";
 import { openSite, type Site } from "./site.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 
 let program: Program;
 let site: Site;
-beforeAll(async () => {
+beforeEach(async () => {
   [program, site] = await Promise.all([bundleProgram(), openSite()]);
   site.write(circuit(site));
+  useSecret(0);
 });
-afterAll(async () => {
+afterEach(async () => {
   await site?.remove();
 });
 
 const secrets = ["0ne-pl4nted-secret", "an0ther-pl4nted-secret"];
-const traces = secrets.flatMap((secret) => {
-  const hash = createHash("sha256").update(secret).digest();
-  return [secret, Buffer.from(secret).toString("base64"), hash.toString("hex"), hash.toString("base64")];
-});
 
 /** Returns a circuit that reads the secret from a file, so that only the write-only setting receives it. */
 const circuit = ({ circuit: text }: Site): string =>
@@ -41,28 +37,16 @@ const readHostToken = () => readFileSync(site.path("srv/site/token"), "utf8");
 async function run(...args: string[]) {
   const outcome = await program.run(args, { cwd: site.directory });
   expect([args, outcome.stderr]).toEqual([args, expect.not.stringContaining("Error")]);
-  expectNoTrace(args.join(" "), outcome.stdout + outcome.stderr);
+  expectNoTrace(args.join(" "), outcome.stdout + outcome.stderr, secrets);
   return outcome;
 }
 
-function expectNoTrace(source: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${source} contains ${trace}`).toBe(false);
-}
-
-function expectNoTraceInFiles(directory = site.directory): void {
-  for (const name of readdirSync(directory)) {
-    const path = join(directory, name);
-    if (statSync(path).isDirectory()) expectNoTraceInFiles(path);
-    else if (name !== "secret") {
-      const bytes = readFileSync(path);
-      const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
-      expectNoTrace(name, (isPacked ? gunzipSync(bytes) : bytes).toString("latin1"));
-    }
-  }
+/** The source of the secret is the positive control of the search. */
+function expectNoTraceInFiles(): void {
+  expect(listFilesWithTrace(site.directory, secrets)).toEqual(["secret"]);
 }
 
 test("never prints, stores or logs a write-only value", async () => {
-  useSecret(0);
   for (const args of [["validate"], ["compile"], ["plan"], ["plan", "-json"]]) await run(...args);
   await run("plan", "-out=saved", "-plan-json=plan.json");
   await run("show", "saved");
@@ -81,6 +65,7 @@ test("never prints, stores or logs a write-only value", async () => {
 });
 
 test("reports drift and edits without showing the value, and a saved plan writes the planned value", async () => {
+  await run("apply", "-auto-approve");
   writeFileSync(site.path("srv/site/token"), secrets[1]!);
   const drift = await run("drift");
   expect([drift.status, drift.stdout]).toEqual([

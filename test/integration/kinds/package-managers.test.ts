@@ -353,6 +353,7 @@ esac`,
     expect(asked[0]).toContain("list available");
     const together = log().filter((line) => line.endsWith(" nginx-1.24-1 MTA redis.noarch"));
     expect(together.filter((line) => !line.includes(" there "))).toHaveLength(1);
+    expect(asked.length).toBeGreaterThan(1);
     expect(asked.slice(1).every((line) => line.endsWith(" MTA"))).toBe(true);
     expect(asked.length).toBeLessThanOrEqual(3);
   });

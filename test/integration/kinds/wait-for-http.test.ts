@@ -98,7 +98,10 @@ describe.each(clients)("with %s from %s", (client, program, ...args) => {
   test.skipIf(args[0] === "wget")("does not follow redirects", async () => {
     const path = createPathWithClient(client, program, ...args);
     expect((await runHttpCheck(path, `${base}/302`, [302], true)).status).toBe(0);
-    expect((await runHttpCheck(path, `${base}/302`, [200], true)).status).toBe(1);
+    expect(await runHttpCheck(path, `${base}/302`, [200], true)).toMatchObject({
+      status: 1,
+      said: expect.stringContaining("302"),
+    });
   });
 });
 

@@ -115,8 +115,9 @@ describe.each(shells)("with %s", (program, ...args) => {
       realNames: { [path("dangling")]: path("nowhere") },
     });
     expect(loop).toEqual({ state: "unreadable", why: "has too many levels of symbolic links" });
-    for (const found of find(["link", "dirlink", "dangling", "loop"], true, false))
-      expect(found).toEqual({ state: "present", facts: { kind: "dangling", link: true } });
+    expect(find(["link", "dirlink", "dangling", "loop"], true, false)).toEqual(
+      Array(4).fill({ state: "present", facts: { kind: "dangling", link: true } }),
+    );
   });
 
   test.each([

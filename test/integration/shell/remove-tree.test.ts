@@ -69,7 +69,10 @@ describe.each(shells)("with %s", (program, ...args) => {
   test("detects a mount point when the path contains a symbolic link and trailing slashes", () => {
     createTree("real/dir");
     symlinkSync("real", join(root, "link"));
-    expect(remove(`${root}/link/dir//`, [`${root}/real/dir/in`]).status).toBe(1);
+    expect(remove(`${root}/link/dir//`, [`${root}/real/dir/in`])).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("because of these mount points"),
+    });
     expect(existsSync(join(root, "real/dir/in/data"))).toBe(true);
   });
 

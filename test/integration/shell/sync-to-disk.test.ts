@@ -93,7 +93,10 @@ describe.each<[string, Writer]>([
 });
 
 test("fails if the sync after an overwrite fails", () => {
-  expect(write(put(3, true), "'2 '*", "Input/output error").status).toBe(1);
+  expect(write(put(3, true), "'2 '*", "Input/output error")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("dd: Input/output error"),
+  });
 });
 
 test("syncs only the file if dd cannot open it", () => {

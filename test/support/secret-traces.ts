@@ -1,9 +1,10 @@
 /** @module Searches text and files for a secret, in the encodings in which a program may have passed it on. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { gunzipSync } from "node:zlib";
 import AdmZip from "adm-zip";
+import { expect } from "vitest";
 
 /** Text to search, by the name of its origin. */
 export type Evidence = Map<string, string>;
@@ -36,11 +37,14 @@ function decodeFile(bytes: Buffer): string {
     .join("\n");
 }
 
+/** Reads a file for a search. Saved plans and the history are compressed, so a search of their bytes would find nothing. */
+export const readUnpacked = (path: string): string => decodeFile(readFileSync(path));
+
 /** Adds all files below a directory to the evidence. Earlier versions of a file are kept. */
 export function collectFiles(evidence: Evidence, directory: string, label: string): void {
   for (const entry of readdirSync(directory, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name);
-    if (entry.isFile()) evidence.set(`${path} after ${label}`, decodeFile(readFileSync(path)));
+    if (entry.isFile()) evidence.set(`${path} after ${label}`, readUnpacked(path));
   }
 }
 
@@ -59,3 +63,36 @@ export const findLeaks = (evidence: Evidence, secrets: Readonly<Record<string, s
         : `${name} in ${origin}: ${text.slice(Math.max(0, index - 150), index + 60)}`;
     });
   });
+
+const toNamed = (secrets: readonly string[]): Record<string, string> =>
+  Object.fromEntries(secrets.map((secret) => [secret, secret]));
+
+/** Asserts that a text contains none of the secrets. */
+export function expectNoTrace(origin: string, text: string, secrets: readonly string[]): void {
+  expect(findLeaks(new Map([[origin, text]]), toNamed(secrets))).toEqual([]);
+}
+
+/**
+ * Asserts that a file contains none of the secrets.
+ *
+ * @param control a public value that the file must contain, which proves that the search can read its format
+ */
+export function expectNoTraceInFile(path: string, secrets: readonly string[], control: string): void {
+  const text = readUnpacked(path);
+  expect(text, path).toContain(control);
+  expectNoTrace(path, text, secrets);
+}
+
+/** Returns the sorted relative paths of the files below a directory that contain one of the secrets. */
+export function listFilesWithTrace(directory: string, secrets: readonly string[]): readonly string[] {
+  const traces = secrets.flatMap(listTraces);
+  return readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .filter((path) => {
+      const text = readUnpacked(path);
+      return traces.some((trace) => text.includes(trace));
+    })
+    .map((path) => relative(directory, path))
+    .sort();
+}
