@@ -51,13 +51,10 @@ systemctl restart ssh`),
   }
 
   /**
-   * Runs a command, asserts that it stays within the budget, and returns the programs that ran on the host. `processes`
-   * includes the login shell and all subshells. `kilobytes` counts the data that the host receives.
+   * Runs a command, and returns its cost and the programs that ran on the host. `processes` includes the login shell and
+   * all subshells. `kilobytes` counts the data that the host receives.
    */
-  async function expectAtMost(
-    budget: Readonly<Record<"roundTrips" | "processes" | "kilobytes", number>>,
-    ...args: readonly string[]
-  ) {
+  async function measure(...args: readonly string[]) {
     await must(": >/run/trace; : >/run/input");
     await run(...args, "-log=log");
     const trace = await must("cat /run/trace; rm /run/trace");
@@ -68,6 +65,18 @@ systemctl restart ssh`),
       processes: 1 + trace.match(/^\d+ +(?:clone3?|v?fork)\(/gm)!.length,
       kilobytes: Number(await must("wc -c </run/input")) / 1000,
     };
+    return { cost, programs };
+  }
+
+  /**
+   * Asserts that a command stays within the budget, and returns the programs that ran on the host. The cost of an apply
+   * cannot be a snapshot, because a slow controller repeats some reads.
+   */
+  async function expectAtMost(
+    budget: Readonly<Record<"roundTrips" | "processes" | "kilobytes", number>>,
+    ...args: readonly string[]
+  ) {
+    const { cost, programs } = await measure(...args);
     expect(cost.roundTrips).toBeLessThanOrEqual(budget.roundTrips);
     expect(cost.processes, programs.join(" ")).toBeLessThanOrEqual(budget.processes);
     expect(cost.kilobytes).toBeLessThanOrEqual(budget.kilobytes);
@@ -79,7 +88,10 @@ systemctl restart ssh`),
     expect(steps).toHaveLength(60);
     configure(steps);
     await run("apply", "-auto-approve");
-    await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 58 }, "plan", "-detailed-exitcode");
+    const { cost, programs } = await measure("plan", "-detailed-exitcode");
+    expect(cost.roundTrips).toBe(1);
+    expect(cost.processes, programs.join(" ")).toBeLessThanOrEqual(25);
+    expect(Math.ceil(cost.kilobytes)).toMatchInlineSnapshot(`58`);
   });
 
   test("a login sends one query and one signature, and sshd does not sign with its other host keys", async () => {

@@ -1,6 +1,6 @@
 /**
  * Checks that the ready-made circuits compile to files that a reviewer can read. The sizes of the examples are snapshots,
- * which `npx vitest run --update FILE` rewrites.
+ * which `npx vitest run FILE --update` rewrites.
  */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "../../src/compiler/emit/hcl.ts";
