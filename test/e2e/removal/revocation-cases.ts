@@ -25,7 +25,9 @@ const sudo = (name: string) => `runuser -u ${name} -- sudo -n true`;
 const asRole = (name: string, sql: string) =>
   `cd / && runuser -u postgres -- psql -XqAt -h 127.0.0.1 -U ${name} -d postgres -c '${sql}'`;
 
-export const hostSetUp = `groupadd admins && echo '%admins ALL=NOPASSWD: ALL' >/etc/sudoers.d/admins
+// By default, PAM and su delay each refused password by seconds.
+export const hostSetUp = `sed -i 's/pam_unix.so/& nodelay/' /etc/pam.d/common-auth && echo 'FAIL_DELAY 0' >>/etc/login.defs
+groupadd admins && echo '%admins ALL=NOPASSWD: ALL' >/etc/sudoers.d/admins
 mkdir -p /srv/private /srv/keys && DEBIAN_FRONTEND=noninteractive apt-get install -y acl`;
 
 export const hostCases: readonly AccessCase[] = [

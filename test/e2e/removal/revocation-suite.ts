@@ -61,7 +61,7 @@ export function defineRevocationTests(setUp: string, cases: readonly AccessCase[
     }
     /** Asserts that the access of exactly the selected instances works. */
     async function expectAccess(works: (instance: AccessCase & { way: Way; origin: Origin }) => boolean) {
-      // A refused password takes seconds, so the probes of each case run at once.
+      // sshd drops connections if more than ten logins are pending.
       const probes = instances.map(
         ({ name, probe }, index) =>
           `{ (${probe(name)}) >/dev/null 2>&1 && echo ${name}; } &${(index + 1) % 8 === 0 ? " wait" : ""}`,
