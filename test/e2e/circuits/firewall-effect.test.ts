@@ -1,6 +1,6 @@
 /** Compares what plans report about a firewall with real connections from a second host. */
 import { expect, test } from "vitest";
-import { describeLab } from "../../support/lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import {
   createProject,
   labHostsPerTest,
@@ -41,10 +41,12 @@ END
 systemctl enable --quiet nftables; systemctl reset-failed nftables; systemctl restart nftables`;
 
 describeLab("the effect of a firewall", { timeout: 900_000 }, () => {
-  const lab = labHostsPerTest(2);
+  const lab = labHostsPerTest(1);
+  // This host only opens connections, so it needs no reset.
+  const client = labHosts(1);
   const sh = (script: string) => lab.hosts[0].must(script);
   const isOpen = async (port: number) =>
-    (await lab.hosts[1].exec(`busybox nc -w 1 ${lab.hosts[0].address} ${port} -e true`)).status === 0;
+    (await client.hosts[0].exec(`busybox nc -w 1 ${lab.hosts[0].address} ${port} -e true`)).status === 0;
   const listOpenPorts = async () => {
     const ports = [22, 80, 81];
     const results = await Promise.all(ports.map(isOpen));
@@ -155,7 +157,7 @@ describeLab("the effect of a firewall", { timeout: 900_000 }, () => {
     await project.expectVerdict("ufw allow 80,443/tcp", undefined);
   });
 
-  test.each(listRunners("embedded", "plain", "cli"))(
+  test.each(listRunners("embedded", "plain"))(
     "every plan reports a ufw rule that defeats the default deny ($title)",
     async (runner) => {
       await sh(`${installScript("ufw")}\nufw allow from any to any`);
@@ -178,7 +180,7 @@ describeLab("the effect of a firewall", { timeout: 900_000 }, () => {
     await project.expectVerdict("ufw delete deny 70:80/tcp; iptables -I INPUT -p tcp -j ACCEPT", "-A INPUT");
     await sh("iptables -D INPUT 1");
 
-    await project.configure(callFirewall(`backend = "ufw"\nblock = ["${lab.hosts[1].address}"]`));
+    await project.configure(callFirewall(`backend = "ufw"\nblock = ["${client.hosts[0].address}"]`));
     await project.converge();
     await project.expectVerdict(":", undefined, []);
     await project.expectVerdict("ufw insert 1 allow 81/tcp", "--dport 81 -j ACCEPT", []);

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { describeLab } from "../../support/lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createProject, labHostsPerTest, listRunners, renderCircuit } from "../engines/changing-hosts.ts";
 
 const unit = `[Service]
@@ -20,7 +20,9 @@ const refused = {
 };
 
 describeLab("removing a step with its service handler", { timeout: 900_000 }, () => {
-  const lab = labHostsPerTest(2);
+  const lab = labHostsPerTest(1);
+  // Only plans reach this host, so it needs no reset.
+  const spare = labHosts(1);
 
   describe.each(listRunners("cli", "plain"))("$title", (runner) => {
     async function start(moduleBody: string) {
@@ -108,13 +110,13 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
 
     test("accepts a host that leaves only the circuit of the handler", async () => {
       const { host, project, apply, plan } = await start(site + handler);
-      await lab.hosts[1].must(
+      await spare.hosts[0].must(
         `cat >/etc/systemd/system/gateway.service <<'END'\n${unit}END\nsystemctl daemon-reload`,
       );
       const base = `circuit "base" {\ndepends_on = [circuit.web]\n${renderCircuit(lab.lab, { host })}\n${other}}\n`;
       writeFileSync(join(project.directory, "base.circuit.hcl"), base);
       await apply(call());
-      expect(await plan(call(), { next: lab.hosts[1] })).toMatchObject({ status: 2 });
+      expect(await plan(call(), { next: spare.hosts[0] })).toMatchObject({ status: 2 });
     });
   });
 });
