@@ -30,6 +30,8 @@ git init -q /root/private; cd /root/private; echo secret >secret; git add .; git
     const code = { url: "/srv/app", ref: "first", path: `/opt/app${count++}`, ...more };
     return { code, stored: await made("git", code), run: (text: string) => sh(`cd ${code.path}\n${text}`) };
   };
+  /** Returns the quickest repository to clone that has the submodules which a script uses. */
+  const selectUrl = (script: string) => (/\blib\b/.test(script) ? "/srv/app" : "/srv/deep");
   const refusal = /(plain|every user) can modify \//;
 
   /**
@@ -39,9 +41,9 @@ git init -q /root/private; cd /root/private; echo secret >secret; git add .; git
   const addFilter = (file: string) =>
     `su plain -c 'printf "[filter \\"spy\\"]\\nclean = id -un >>/tmp/ran && cat\\n" >>${file}'`;
   const refusesControl = async ([, prepare, owner]: readonly [string, string, string?]) => {
-    const { code, stored, run } = await checkOut({ owner: owner ?? null });
+    const { code, stored, run } = await checkOut({ url: selectUrl(prepare), owner: owner ?? null });
     await run(`rm -f /tmp/ran; echo '* filter=spy' >/etc/gitattributes; ${prepare}
-touch -d tomorrow version lib/version lib/deep/version`);
+touch -c -d tomorrow version lib/version lib/deep/version`);
     const problems = [
       (await driver("git").read(stored)).diagnostics.map(({ detail }) => detail).join(),
       (await driver("git").apply(stored, undefined)).diagnostics.map(({ detail }) => detail).join(),
@@ -267,7 +269,7 @@ git config filter.spy.clean 'sh /srv/spy'; echo '* filter=spy' >.git/info/attrib
 
   const branch = "git checkout -qb mine; git commit -q --allow-empty -m mine; git checkout -q -";
   const keepsCheckout = async ([, prepare]: readonly [string, string]) => {
-    const { stored, run } = await checkOut();
+    const { stored, run } = await checkOut({ url: selectUrl(prepare) });
     await run(prepare);
     expect(await remove("git", stored)).toContain("still had other content");
     await run("test -d .git");
