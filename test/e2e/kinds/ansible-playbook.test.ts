@@ -8,7 +8,7 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "../circuits/lab-project.ts";
-import { conn3xWithEnvironment } from "../conn3x.ts";
+import { conn3x } from "../conn3x.ts";
 import { useAnsible } from "../use-ansible.ts";
 
 /** A project in which each value reaches its task by another feature of Ansible. */
@@ -99,7 +99,7 @@ idle1
 `,
       );
     async function run(status: number, ...args: readonly string[]): Promise<string> {
-      const outcome = await conn3xWithEnvironment(directory, args, {});
+      const outcome = await conn3x(directory, ...args);
       expect(outcome.status, outcome.output).toBe(status);
       return outcome.output.replace(/\s+/g, " ");
     }

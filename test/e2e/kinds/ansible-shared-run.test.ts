@@ -4,11 +4,11 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "../circuits/lab-project.ts";
-import { conn3xWithEnvironment } from "../conn3x.ts";
+import { conn3x } from "../conn3x.ts";
 import { useAnsible } from "../use-ansible.ts";
 
 const coordinated = `
@@ -78,9 +78,8 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
 }
 `,
       );
-    const environment: Record<string, string> = {};
     async function run(status: number, ...args: readonly string[]): Promise<string> {
-      const outcome = await conn3xWithEnvironment(directory, args, environment);
+      const outcome = await conn3x(directory, ...args);
       expect(outcome.status, outcome.output).toBe(status);
       return outcome.output.replace(/\s+/g, " ");
     }
@@ -89,7 +88,7 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
         cwd: directory,
       });
     configure();
-    return { ...project, configure, run, runOracle, environment };
+    return { ...project, configure, run, runOracle };
   }
 
   test.each(["", 'order = "host"'])("gives the same hosts as ansible-playbook %s", async (circuit) => {
@@ -214,7 +213,7 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
   });
 
   test("runs again for a new value of an environment variable, or of a used file that Git ignores", async () => {
-    const { run, write, directory, environment } = await createProject(`
+    const { run, write, directory } = await createProject(`
 - hosts: web
   tasks:
     - copy: { src: "keys/{{ inventory_hostname }}.key", dest: "{{ out }}/key" }
@@ -225,14 +224,15 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
     write(".gitignore", "keys/\nsecrets.yml\n");
     for (const name of ["web1", "web2", "unused"]) write(`keys/${name}.key`, "old");
     write("group_vars/web/secrets.yml", "password: one\n");
-    environment.RELEASE = "1";
+    onTestFinished(() => void vi.stubEnv("RELEASE", undefined));
+    vi.stubEnv("RELEASE", "1");
     await run(0, ...apply);
     write("keys/unused.key", "new");
     await run(0, "plan", "-detailed-exitcode");
     write("keys/web2.key", "new");
     expect(await run(0, ...apply)).toContain("keys/web2.key");
     expect(await onHosts("cat /tmp/actual/key")).toEqual(["old", "new"]);
-    environment.RELEASE = "2";
+    vi.stubEnv("RELEASE", "2");
     await run(0, ...apply);
     expect(await onHosts("cat /tmp/actual/release")).toEqual(["2 one", "2 one"]);
     write("group_vars/web/secrets.yml", "password: two\n");
