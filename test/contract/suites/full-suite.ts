@@ -34,7 +34,9 @@ export function fullSuite(
     if (options.isRepeated?.(row)) return;
     if (kind.schema.blocks.drift) {
       if (row.drift) defineHoldTests(subject, "an edit", row.drift.script, !isFirst);
-      if (row.vanish) defineHoldTests(subject, "a deletion", row.vanish, !isFirst);
+      // The edit already tests how the kind handles the second order. For a deletion, only the core differs.
+      const isBrief = !isFirst || options.checksCore === false;
+      if (row.vanish) defineHoldTests(subject, "a deletion", row.vanish, isBrief);
     }
     if (isImported)
       test("is imported without being replaced, and kept when it is removed unless it grants access", () =>
