@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, beforeEach, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import { bundleReusedProgram, type Program } from "../../support/program.ts";
 
 const file = (name: string): string => `file {
   path    = "\${var.root}/\${host.name}-${name}"
@@ -70,7 +70,7 @@ export function useStepNameSite(engine: string): StepNameSite {
     return (stdout + stderr).replace(/\s+/g, " ");
   };
   beforeAll(async () => {
-    program = await bundleProgram();
+    program = await bundleReusedProgram();
     root = mkdtempSync(join(tmpdir(), "conn3x-step-names-"));
     mkdirSync(path("site"));
     writeFileSync(
