@@ -61,22 +61,35 @@ const inapplicable = [
   ...["SC2034", "SC2218"],
 ];
 
+/** Each library with the variables that it sets, and those that it expects from its caller or another library. */
 const libraries = listFiles("src/*.sh")
   .map((file) => stripShell(readFileSync(join(repositoryRoot, file), "utf8")))
-  .sort((a, b) => b.length - a.length);
+  .sort((a, b) => b.length - a.length)
+  .map((code) => {
+    const assigned = new Set(code.match(/\b[a-z]\w*(?==)|(?<=\bfor )\w+/g));
+    const expected = new Set(code.match(/(?<=\$\{?)[a-z]\w*/g)).difference(assigned);
+    return { code, assigned, expected };
+  });
 
 /**
- * Replaces each library with a command that sets and reads the same variables. `libraries.test.ts` checks the libraries themselves,
- * whose suppressions are no longer part of the text.
+ * Replaces each library with a command that sets and reads the variables that it shares with the rest of the script. Its other
+ * variables would only slow ShellCheck down. `libraries.test.ts` checks the libraries themselves, whose suppressions are no longer
+ * part of the text.
  */
 function replaceLibraries(text: string): string {
-  return libraries.reduce((rest, library) => {
-    if (!rest.includes(library)) return rest;
-    const assigned = new Set(library.match(/\b[a-z]\w*(?==)|(?<=\bfor )\w+/g));
-    const read = new Set(library.match(/(?<=\$\{?)[a-z]\w*/g));
-    const uses = [...read].map((name) => `\${${name}-}`).join("");
-    return rest.split(library).join(`export ${[...assigned].join(" ")} uses="${uses}"`);
-  }, text);
+  let rest = text;
+  const replaced = [];
+  for (const [index, { code, assigned, expected }] of libraries.entries()) {
+    if (!rest.includes(code)) continue;
+    const placeholder = `<library ${index}>`;
+    const uses = [...expected].map((name) => `\${${name}-}`).join("");
+    rest = rest.split(code).join(`export ${placeholder} uses="${uses}"`);
+    replaced.push({ placeholder, assigned });
+  }
+  const words = new Set(rest.match(/\w+/g));
+  for (const { placeholder, assigned } of replaced)
+    rest = rest.replaceAll(placeholder, [...assigned.intersection(words)].join(" "));
+  return rest;
 }
 
 const checked = new Set<string>();
@@ -211,6 +224,12 @@ test.for([...contracts.values()].map((contract) => [contract.type, contract] as 
     expect(findProblems(texts)).toEqual([]);
   },
 );
+
+test("ShellCheck reports a variable that neither a script nor its library sets", () => {
+  expect(findProblems([`${libraries[0]!.code}\necho "$c3x_typo"`])).toContainEqual(
+    expect.stringMatching(/^SC2154 c3x_typo /),
+  );
+});
 
 test("ShellCheck accepts the scripts that write files", () => {
   const file = { path: "/srv/a", content: Buffer.from("a"), follow: true, parents: true, backup: false };
