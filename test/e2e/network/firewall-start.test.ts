@@ -9,7 +9,7 @@ const start: Edit = () => /^step "firewall".*?^}\n/ms.exec(readExample("nftables
 
 describeLab("a step that starts nftables", () => {
   const fixture = createManagerFixture("systemd-networkd", "", installPackages("nftables"));
-  const { sh, apply, expectRecovery, expectKept } = fixture;
+  const { sh, apply, expectRecovery, expectKept, expectNoLateRollback } = fixture;
   const storeRule = (rule: string) =>
     sh(
       `echo 'flush ruleset; table inet filter { chain input { type filter hook input priority 0; ${rule}; }; }' >/etc/nftables.conf`,
@@ -28,6 +28,7 @@ describeLab("a step that starts nftables", () => {
   test("is kept if the rules accept the controller", async () => {
     await storeRule("tcp dport 8443 drop");
     expect(await expectKept(start, "ActiveState=active")).not.toContain("Warning");
+    await expectNoLateRollback();
   });
 
   test("writes the drop-in of a systemd_unit step before it starts the service", async () => {

@@ -159,17 +159,23 @@ export function createNetworkFixture(
     expect(await snapshot()).toBe(before);
   }
 
-  /** Applies a good change, and asserts that it is still in effect after the timer. Returns the apply's output. */
+  /** Applies a good change, and asserts that it is in effect and that no timer is left. Returns the apply's output. */
   async function expectKept(edit: Edit, effect: string, runner?: Runner, entry?: HostEntry): Promise<string> {
     expect(await snapshot()).not.toContain(adapt(effect));
     const output = await apply(0, edit, runner, entry);
     const after = await snapshot();
     expect(after).toContain(adapt(effect));
     expect(after).not.toContain("conn3x");
-    await sleep((timer + 3) * 1000);
-    expect(await snapshot()).toBe(after);
     expect(await logIn(/^UP ([\d.]+)/m.exec(after)![1])).toBe(host().name);
     return output;
+  }
+
+  /** Waits until a forgotten timer would have expired, and asserts that the host is unchanged and accepts a login. */
+  async function expectNoLateRollback(): Promise<void> {
+    const before = await snapshot();
+    await sleep((timer + 3) * 1000);
+    expect(await snapshot()).toBe(before);
+    expect(await logIn()).toBe(host().name);
   }
 
   /** Starts an apply, and kills it as soon as a condition holds on the host. */
@@ -222,6 +228,7 @@ export function createNetworkFixture(
     expectState,
     expectRecovery,
     expectKept,
+    expectNoLateRollback,
     killApply,
     readState,
   };

@@ -10,7 +10,10 @@ const wrongInterface = replace("Name=eth0", "Name=eth9");
 
 describeLab("a restart of systemd-networkd", () => {
   const example = restart("systemd-networkd")(readExample("systemd-networkd"));
-  const { apply, expectRecovery, expectKept } = createManagerFixture("systemd-networkd", example);
+  const { apply, expectRecovery, expectKept, expectNoLateRollback } = createManagerFixture(
+    "systemd-networkd",
+    example,
+  );
 
   test.each([
     ["address", wrongAddress],
@@ -20,7 +23,10 @@ describeLab("a restart of systemd-networkd", () => {
     expectRecovery(async () => expect(await apply(1, edit)).toContain("has rolled the change back")),
   );
 
-  test("keeps a good change", () => expectKept(narrowerMask, "/26").then(() => undefined));
+  test("keeps a good change", async () => {
+    await expectKept(narrowerMask, "/26");
+    await expectNoLateRollback();
+  });
 });
 
 describeLab("a restart of ifupdown", () => {

@@ -10,7 +10,8 @@ const thenReboot =
     `${edit(example)}step "reboot" {\nreboot { timeout = 25 }\n}\n`;
 
 describeLab("a reboot before the confirmation", () => {
-  const { host, sh, apply, killApply, expectRecovery, expectKept } = createManagerFixture("systemd-networkd");
+  const { host, sh, apply, killApply, expectRecovery, expectKept, expectNoLateRollback } =
+    createManagerFixture("systemd-networkd");
   const expectNoUnit = () =>
     expect.poll(() => sh("find /etc/systemd -name '*conn3x*'"), { timeout: 5000 }).toBe("");
 
@@ -41,6 +42,7 @@ describeLab("a reboot before the confirmation", () => {
 
   test("keeps a good file that a reboot step loads", async () => {
     await expectKept(thenReboot(narrowerMask), "/26");
+    await expectNoLateRollback();
     await expectNoUnit();
   });
 });
