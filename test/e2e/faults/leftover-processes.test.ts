@@ -23,8 +23,12 @@ describeLab("processes left by an interrupted run", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Returns a command that logs its start and end. Overlapping runs would log "begin" twice in a row. */
-  const slow = (seconds: number) => `echo begin >>/root/log; sleep ${seconds}; echo end >>/root/log`;
+  /**
+   * Returns a command that logs its start and end. Overlapping runs would log "begin" twice in a row. It is slow only
+   * until one run has ended.
+   */
+  const slow = (seconds: number) =>
+    `echo begin >>/root/log; grep -q end /root/log || sleep ${seconds}; echo end >>/root/log`;
   const write = (step: string) => {
     const blocks = renderHostBlocks(lab.lab, lab.hosts).replace(
       "become ",
