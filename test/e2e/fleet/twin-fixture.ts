@@ -14,7 +14,7 @@ import { isBarrier } from "../../../src/compiler/index.ts";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
 import { labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
-import { builtProgram } from "../../support/program.ts";
+import { builtProgram, reusedProgram } from "../../support/program.ts";
 
 const programs = findPostgres();
 
@@ -98,9 +98,13 @@ export async function createTwins({ lab, postgres }: TwinServers) {
     return { child, printed, ended };
   }
 
-  // Without -expand, the hosts that share a progress line depend on the timing.
-  const execute = (twin: Twin, commandLine: string) =>
-    start(twin, commandLine.replace("-auto-approve", "$& -expand")).ended;
+  async function execute(twin: Twin, commandLine: string): Promise<CommandResult> {
+    // Without -expand, the hosts that share a progress line depend on the timing.
+    const args = commandLine.replace("-auto-approve", "$& -expand").split(" ");
+    const options = { cwd: twin.directory, env: { PG_CONN_STR: postgres.connection } };
+    const { status, stdout, stderr } = await reusedProgram.run(args, options);
+    return { status: status ?? null, output: normalize(twin, stdout + stderr) };
+  }
 
   /** Runs a command in both copies, and compares the results as {@link compareResults} does. */
   const run = async (commandLine: string, status = 0, from = ""): Promise<string> =>

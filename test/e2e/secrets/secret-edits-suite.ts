@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
+import { reusedProgram } from "../../support/program.ts";
 import { collectFiles, type Evidence, findLeaks } from "../../support/secret-traces.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-import { conn3xWithEnvironment } from "../conn3x.ts";
 import { step } from "../diagnostics/diagnostic-cases.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 
@@ -70,14 +70,16 @@ export function createSecretEditFixture() {
         writeFileSync(file, template.replace("FLAG", `${flag} = true`).split("STEPS").join(steps)),
       async run(commandLine: string, status = 0, secret = secrets.first): Promise<string> {
         const [command, ...options] = commandLine.split(" ");
-        const result = await conn3xWithEnvironment(directory, [command!, `-engine=${engine}`, ...options], {
-          TF_VAR_pw: secret,
+        const result = await reusedProgram.run([command!, `-engine=${engine}`, ...options], {
+          cwd: directory,
+          env: { TF_VAR_pw: secret },
         });
-        expect(result.status, `${commandLine}\n${result.output}`).toBe(status);
+        const output = result.stdout + result.stderr;
+        expect(result.status, `${commandLine}\n${output}`).toBe(status);
         const label = `${evidence.size} ${commandLine}`;
-        evidence.set(label, result.output);
+        evidence.set(label, output);
         collectFiles(evidence, directory, label);
-        return result.output.replace(/\s+/g, " ");
+        return output.replace(/\s+/g, " ");
       },
     };
   }
