@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { labHosts } from "../../support/lab/for-tests.ts";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import { bundleReusedProgram, type Program } from "../../support/program.ts";
 import { drawFraction } from "./draw-fraction.ts";
 import {
   createRunners,
@@ -51,7 +51,7 @@ export function createLostRunnerSuite() {
   let count = 0;
   const nextId = () => ++count;
   beforeAll(async () => {
-    program = await bundleProgram();
+    program = await bundleReusedProgram();
     parent = mkdtempSync(join(tmpdir(), "conn3x-lost-runner-"));
     return () => rmSync(parent, { recursive: true, force: true });
   }, 300_000);
