@@ -1,15 +1,9 @@
 /** Checks that a circuit's secret stays out of the output of OpenTofu and Terraform, which do not mark it for a provider. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
-import { describeLab } from "../../support/lab/for-tests.ts";
-import {
-  createProject,
-  labHostsPerTest,
-  listRunners,
-  renderCircuit,
-  renderLogin,
-} from "../engines/changing-hosts.ts";
+import { beforeEach, describe, expect, test } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createProject, listRunners, renderCircuit, renderLogin } from "../engines/changing-hosts.ts";
 
 const [variable, generated] = ["canary-4711-variable", "canary-4712-resource"];
 /** The second secret is unknown in the first plan, and the provider's configuration cannot refer to it. */
@@ -29,7 +23,10 @@ const step = (kind: string, settings: string, name = kind) =>
   `step "${name}" {\n${kind} {\n${settings.replaceAll("; ", "\n")}\n}\n}\n`;
 
 describeLab("the secrets of a circuit", { timeout: 300_000 }, () => {
-  const lab = labHostsPerTest(1);
+  const lab = labHosts(1);
+  beforeEach(async () => {
+    await lab.hosts[0].must("rm -rf /etc/a /etc/b /var/lib/conn3x*");
+  });
 
   describe.each(listRunners("plain", "module", "cli"))("$title", (runner) => {
     const [pw, token] = runner.usesModule ? ["var.first", "var.second"] : ["var.pw", "local.token"];
