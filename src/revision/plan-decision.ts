@@ -204,10 +204,7 @@ export interface Decision {
   readonly forecast?: Forecast | undefined;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
   readonly removesNothing?: true;
-  /**
-   * Set if removing the old object ends access. An `account` stays on the host. A `created` object would also be deleted if
-   * it granted no access. Read it with {@link getRevocation}.
-   */
+  /** Set if removing the old object ends access. Read it with {@link getRevocation}. */
   readonly revokes?: "account" | "adopted" | "created";
   /** The access that the old object still gives if it is kept by default. Read it with `describeLeftAccess`. */
   readonly leavesAccess?: readonly string[];

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { getKeepReason } from "../../src/core/objects/object-removal.ts";
+import { decideStoredRemoval } from "../../src/core/objects/object-removal.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
 import { ownObject } from "../../src/model/created-keys.ts";
 import { kinds } from "../../src/resources/index.ts";
@@ -52,7 +52,7 @@ describe.each([...kinds.values()].filter((kind) => kind.role === "step"))("the s
 
   test("supports removal, or has a reason in `notRemoved`", () => {
     const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
-    const kept = getKeepReason(kind, unset, { ...noPrivateData, created: [ownObject] });
-    expect(kept === "no_object").toBe(contract?.notRemoved !== undefined);
+    const { reason } = decideStoredRemoval(kind, unset, { ...noPrivateData, created: [ownObject] });
+    expect(reason === "no_object").toBe(contract?.notRemoved !== undefined);
   });
 });

@@ -61,3 +61,14 @@ test("the table of causes has the order of decideHandlerRun", () => {
   expect(returned.slice(0, documented.length)).toEqual(documented);
   expect(documented.length).toBeGreaterThan(10);
 });
+
+test("the table of removals has the cases of decideRemoval, in the same order", () => {
+  const table = /^\| Outcome \| Reason \|.*?\n\n/ms.exec(rules)![0];
+  // A row with several reasons stands for a case that returns a variable.
+  const documented = [...table.matchAll(/^\| (\w+) \| (?:`(\w+)` \||`)/gm)];
+  const source = read("src/revision/decide-removal.ts").replaceAll("return remove(", "return delete(");
+  const returned = [...source.matchAll(/return (keep|revoke|delete)\((?:"(\w+)")?/g)];
+  const toCase = ([, outcome, reason]: RegExpExecArray) => [outcome, reason];
+  expect(returned.map(toCase)).toEqual(documented.map(toCase));
+  expect(documented.length).toBeGreaterThan(10);
+});

@@ -13,16 +13,18 @@ import {
   type ScriptOperation,
 } from "../../resources/framework/operation.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
+import { decideRemoval } from "../../revision/decide-removal.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { changeHost } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { isGuardedObject, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import { makesLastingChanges } from "../guards/kind-safeguards.ts";
-import { keepsModifiedContent } from "../objects/ignored-content.ts";
+import { getRemovalEvidence } from "../objects/object-removal.ts";
+import { readRemovalFacts } from "../objects/removal-facts.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
-import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-package.ts";
+import { releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { releaseDirectories, removeUnusedDirectories } from "../ownership/created-directories.ts";
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
 import { getHostRecord, listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
@@ -71,7 +73,7 @@ async function removeLocked(scope: Removal): Promise<RemovalResult> {
   assertNotStopped(context);
   if (isWrittenByAnother(scope, request.prior)) return [];
   await rollBackBeforeRemoval([scope]);
-  const decide = () => readRemoval(scope).then((read) => read && decideRemoval(scope, read));
+  const decide = () => readRemoval(scope).then((read) => read && buildRemovalOperations(scope, read));
   const first = await decide();
   if (first === undefined) return [];
   const hasWaited = await waitForEarlierCommands(session, first, progress);
@@ -94,19 +96,19 @@ export async function rollBackBeforeRemoval(removals: readonly Removal[]): Promi
 /** Reads an object before its removal. Returns undefined if it must stay. */
 export async function readRemoval(scope: Removal): Promise<RemovalRead | undefined> {
   const { context, kind, prior, data, request, session } = scope;
-  const [found, owned, claimant, isModified] = await Promise.all([
+  const [found, owned, facts] = await Promise.all([
     context.facts.read(session, kind, prior, "remove"),
     releaseClaimedFile(context, session, kind, prior, data),
-    findClaimingPackage(context, session, kind, prior),
-    keepsModifiedContent(scope, request, data, "remove"),
+    readRemovalFacts(scope, request, data, "remove"),
   ]);
   // The read may have revealed that another step has written the same file through a symlink.
-  const stays = claimant !== undefined || isModified || isWrittenByAnother(scope, request.prior);
-  return stays ? undefined : { found, owned };
+  const claimant = isWrittenByAnother(scope, request.prior) ? "shared" : undefined;
+  const { outcome } = decideRemoval({ ...getRemovalEvidence(kind, prior, data), claimant, facts });
+  return outcome === "keep" ? undefined : { found, owned };
 }
 
 /** Returns the operations that remove an object. */
-export async function decideRemoval(
+export async function buildRemovalOperations(
   scope: Removal,
   { found, owned }: RemovalRead,
 ): Promise<readonly Operation[]> {

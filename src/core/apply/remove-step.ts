@@ -25,7 +25,7 @@ import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import { applyDiagnostic } from "../operations/partial-failure.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
 import { handOverKeptKeys } from "../ownership/origin-records.ts";
@@ -42,7 +42,7 @@ import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import type { Removal } from "./remove-object.ts";
 
 /**
- * Destroys a step's resource. `getKeepReason` decides whether the managed object, such as a file, is deleted.
+ * Destroys a step's resource. `decideRemoval` decides whether the managed object, such as a file, is deleted.
  */
 export async function removeStep(
   context: ProviderContext,
@@ -106,7 +106,7 @@ async function removeObject(
   request: ApplyRequest,
   data: PrivateData,
 ): Promise<ApplyResponse> {
-  if (getKeepReason(kind, plainObject(request.prior), data, request.planned) !== undefined)
+  if (decideStoredRemoval(kind, plainObject(request.prior), data, request.planned).outcome === "keep")
     return deletedResponse(request);
   const refusal = checkUnmount(context, request);
   if (refusal !== undefined) return failureResponse(request, refusal);

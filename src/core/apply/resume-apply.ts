@@ -12,7 +12,7 @@ import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { getSuperseded } from "../handlers/late-removals.ts";
 import { recordPeer } from "../objects/object-peers.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import { recordGone, recordInstance } from "../ownership/step-scope.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "../provider-context.ts";
 import type { RestoreProgress } from "../restore/restore-progress.ts";
@@ -99,7 +99,7 @@ function recordRemoved(context: ProviderContext, { type, state, private: data }:
   const session = findSession(context, getSshBlock(state));
   if (kind?.role !== "step" || session === undefined || wasSkipped(getFields(state))) return;
   const stored = decodePrivate(kind.schema, data);
-  if (getKeepReason(kind, plainObject(state), stored) === undefined)
+  if (decideStoredRemoval(kind, plainObject(state), stored).outcome !== "keep")
     recordGone({ context, session, kind }, state, stored, "deleted");
 }
 

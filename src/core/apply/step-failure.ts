@@ -6,7 +6,7 @@ import { isObservable } from "../../values/schema/schema.ts";
 import { isNull, nullValue, objectValue } from "../../values/value.ts";
 import { resumesFailedCreate } from "../guards/kind-safeguards.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import {
   applyDiagnostic,
   hasTouchedHost,
@@ -91,7 +91,7 @@ async function inspectObject(work: DecodedStep, step: FailedStep, error: unknown
     const hasEffect = mayStillBeRunning(error) || (await mayHaveConverged(work, found));
     return { ...step, hasEffect };
   }
-  const keeps = getKeepReason(kind, work.desired, { ...buildPrivateData(work), keepsAccess: true });
+  const removal = decideStoredRemoval(kind, work.desired, { ...buildPrivateData(work), keepsAccess: true });
   // A tree exists as soon as the step has created its directory, even if the upload wrote no file.
   const hasCreatedPath = kind.occupies.reach === "paths" && isStarted(work) && work.found.state === "absent";
   return {
@@ -99,7 +99,7 @@ async function inspectObject(work: DecodedStep, step: FailedStep, error: unknown
     hasEffect:
       mayStillBeRunning(error) ||
       countsAsExisting(kind, found, work.desired, step.hasEffect && hasCreatedPath),
-    isKept: keeps !== undefined && keeps !== "no_object",
+    isKept: removal.outcome === "keep" && removal.reason !== "no_object",
   };
 }
 

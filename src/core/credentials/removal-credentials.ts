@@ -9,7 +9,7 @@ import { getFields } from "../../values/nested-values.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull } from "../../values/value.ts";
 import { findReasonNotToRun, isBeforeAction } from "../handlers/before-action.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { decodePrivate } from "../stored/private-data.ts";
@@ -49,7 +49,6 @@ function isLeftAlone(context: ProviderContext, kind: Kind, request: PlanRequest)
   const { prior, priorPrivate, config } = request;
   if (kind.role === "action")
     return !isBeforeAction(prior) || findReasonNotToRun(context, request) !== undefined;
-  return (
-    getKeepReason(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate), config) !== undefined
-  );
+  const data = decodePrivate(kind.schema, priorPrivate);
+  return decideStoredRemoval(kind, plainObject(prior), data, config).outcome === "keep";
 }

@@ -21,7 +21,7 @@ import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-setti
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { unrepeatableError } from "../network/network-load.ts";
 import { planNetworkHandler } from "../network/plan-network-handler.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -74,7 +74,7 @@ export async function checkGuardedPlan(
     checkProposal(context, kind, ssh, { ...proposal, hidesOutput, mayFollow: request.mayFollow === true });
   const checks: Promise<GuardPlanResult>[] = [];
   const mayRemove = stored !== undefined && !request.forgets && endsManagement(decision, planned);
-  if (mayRemove && !getKeepReason(kind, stored, data, planned)) {
+  if (mayRemove && decideStoredRemoval(kind, stored, data, planned).outcome !== "keep") {
     const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
     const operate: Proposal["operate"] = (found) =>
       buildDeleteOperations(kind, {

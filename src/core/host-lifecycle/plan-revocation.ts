@@ -8,7 +8,7 @@ import { getSshBlock } from "../../host/login/index.ts";
 import { revokesExistingAccess } from "../../revision/plan-decision.ts";
 import { prependDiagnostics } from "../apply/apply-response.ts";
 import { describeStoredHost } from "../objects/describe-stored-host.ts";
-import { getKeepReason, revokesAccess } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -31,7 +31,7 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
   }
   const stored = plainObject(prior);
   const data = { ...decodePrivate(kind.schema, priorPrivate), keepsAccess: false, kept: [] };
-  const revokes = revokesAccess(kind, stored, data) && getKeepReason(kind, stored, data) === undefined;
+  const revokes = decideStoredRemoval(kind, stored, data).outcome === "revoke";
   const isStandalone = context.engine === "standalone";
   const isOpen = revokes && !request.keepsAccess && (isStandalone || request.keepsAccess === undefined);
   if (isOpen && context.engine !== "embedded") await context.walk.removals.waitForOtherPlans();

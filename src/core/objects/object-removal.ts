@@ -1,6 +1,6 @@
 /**
- * @module Determines whether a planned change removes a managed object, and whether that object is deleted or left on
- * the host.
+ * @module Determines whether a planned change removes a managed object, and collects the evidence for
+ * `decideRemoval`.
  */
 
 import { ownObject, selectParts } from "../../model/created-keys.ts";
@@ -9,13 +9,20 @@ import { toObjectRequest, withDefaults } from "../../resources/framework/hook-re
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { kinds } from "../../resources/index.ts";
+import {
+  decideRemoval,
+  leavesObject,
+  type RemovalCause,
+  type RemovalDecision,
+  type RemovalEvidence,
+} from "../../revision/decide-removal.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Change } from "../review/change.ts";
-import { createdObject, decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** The part of a change that also exists in a displayed plan, where its values may have sensitivity marks. */
@@ -56,67 +63,65 @@ export function keepObject(
 }
 
 /**
- * Returns the reason for leaving an object on the host when its resource is destroyed, or undefined if it should be
- * deleted. By default, objects that Conn3x did not create are left in place, unless they grant access.
+ * Returns the evidence about a removal that the stored instance provides. The other claimants of a whole plan and the facts
+ * are added by the callers that have them.
  *
  * @param next the configuration or the planned object, if the removal may be caused by a false `when`
  */
-export function getKeepReason(
+export function getRemovalEvidence(
   kind: StepKind,
   prior: PlainObject,
   data: PrivateData,
   next?: Value,
-): KeepOnHostReason | undefined {
-  const { created, abandoned, isMissing, kept = [] } = data;
+): RemovalEvidence {
+  const { on_remove: onRemove } = prior;
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
-  if (prior.on_remove === undefined || isMissing) return "no_object";
-  if (prior.on_remove === "keep") return "on_remove";
-  if (abandoned !== undefined) return abandoned;
-  if (includesKey(kept, ownObject)) return "shared";
-  if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "default";
-  if (prior.on_remove === "delete" || revokesAccess(kind, prior, data)) return undefined;
-  if (isKeptByDefault(kind, prior)) return "default";
-  if (includesKey(created, ownObject)) return undefined;
-  const claims =
-    created.length === 0
-      ? []
-      : kind.occupies.claims?.({ ...toObjectRequest(kind, prior), realNames: undefined });
-  return selectParts(claims ?? [], created).length > 0 ? undefined : "there_before";
+  const hasObject = onRemove !== undefined && !data.isMissing;
+  return {
+    cause: getCause(data, next),
+    hasObject,
+    onRemove: onRemove === "delete" || onRemove === "keep" ? onRemove : undefined,
+    keepsByDefault: kind.schema.attributes.on_remove?.default === "keep",
+    created: hasObject ? classifyCreatedKeys(kind, prior, data) : "nothing",
+    declaresAccess: hasObject && declaresAccess(kind, prior, data),
+    claimant: includesKey(data.kept ?? [], ownObject) ? "shared" : undefined,
+  };
 }
 
-/** Checks whether an object stays on its host because of its kind's default, as an account does even if its access is revoked. */
-export const isKeptByDefault = ({ schema }: StepKind, prior: PlainObject): boolean =>
-  prior.on_remove === null && schema.attributes.on_remove?.default === "keep";
+function getCause({ abandoned, keepsAccess }: PrivateData, next: Value | undefined): RemovalCause {
+  if (abandoned !== undefined) return abandoned;
+  if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "live_condition";
+  return keepsAccess ? "released" : "undeclared";
+}
 
-/** Checks whether a removal that `on_remove` does not prevent ends the access that the step has declared. */
-export const revokesAccess = (
+function classifyCreatedKeys(
   kind: StepKind,
   prior: PlainObject,
-  { created, keepsAccess }: PrivateData,
-): boolean =>
-  !keepsAccess &&
+  { created }: PrivateData,
+): RemovalEvidence["created"] {
+  if (created.length === 0) return "nothing";
+  if (includesKey(created, ownObject)) return "object";
+  const claims = kind.occupies.claims?.({ ...toObjectRequest(kind, prior), realNames: undefined });
+  return selectParts(claims ?? [], created).length > 0 ? "parts" : "nothing";
+}
+
+const declaresAccess = (kind: StepKind, prior: PlainObject, { created }: PrivateData): boolean =>
   !isDeclaredAbsent(prior) &&
   kind.removal?.revokes?.({ prior: withDefaults(kind, prior), ownership: { created, kept: [] } }) === true;
 
-/** Returns the `Decision.revokes` of a removal that is not kept. */
-export function classifyRevocation(
+/** Decides on a removal without reading the host. See {@link getRemovalEvidence}. */
+export const decideStoredRemoval = (
   kind: StepKind,
   prior: PlainObject,
   data: PrivateData,
-): Decision["revokes"] {
-  if (!revokesAccess(kind, prior, data)) return undefined;
-  if (isKeptByDefault(kind, prior)) return "account";
-  if (createdObject(data) || prior.on_remove === "delete") return "created";
-  return "adopted";
-}
+  next?: Value,
+): RemovalDecision => decideRemoval(getRemovalEvidence(kind, prior, data, next));
 
-/** Checks whether removing a stored step leaves its object on the host. See {@link getKeepReason}. */
+/** Checks whether removing a stored step leaves its object on the host. */
 export function isKeptOnRemoval(type: string, stored: Value, privateData: Uint8Array): boolean {
   const kind = kinds.get(type);
   if (kind?.role !== "step") return false;
-  const prior = plainObject(stored);
-  return (
-    isKeptByDefault(kind, prior) ||
-    getKeepReason(kind, prior, decodePrivate(kind.schema, privateData)) !== undefined
+  return leavesObject(
+    decideStoredRemoval(kind, plainObject(stored), decodePrivate(kind.schema, privateData)),
   );
 }

@@ -12,6 +12,7 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { PrivateData } from "../stored/private-data.ts";
+import type { StepScope } from "./step-scope.ts";
 
 /** Returns a path with its other spelling under a merged /usr, because dpkg records the one that the package uses. */
 const listSpellings = (path: string): readonly string[] => {
@@ -79,17 +80,15 @@ async function readClaim({ facts }: Context, session: ReadOnlySession, path: str
 }
 
 /**
- * Returns the package for whose sake a removal keeps the file of a step, or undefined if the file is to be deleted.
+ * Returns the package that has claimed the file of a step, if there is one.
  *
  * @throws HostError if the host cannot be queried
  */
 export async function findClaimingPackage(
-  context: Context,
-  session: ReadOnlySession,
-  kind: StepKind,
-  { path, on_remove }: PlainObject,
+  { context, session, kind }: StepScope,
+  { path }: PlainObject,
 ): Promise<string | undefined> {
-  if (!kind.removal?.keepsPackagedFile || on_remove === "delete") return undefined;
+  if (!kind.removal?.keepsPackagedFile) return undefined;
   return readClaim(context, session, String(path));
 }
 

@@ -10,7 +10,7 @@ import { memoize } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import type { Value } from "../../values/value-representation.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -113,8 +113,12 @@ export class HostOwners {
         if (isNull(prior) || wasSkipped(getFields(prior))) return;
         if (stage === "planned") shareCreatedKeys(lastApplied(prior, data));
         if (prior === planned) return;
-        const keeps = stage === "forgotten" ? stage : getKeepReason(kind, plainObject(prior), data, planned);
-        if (keeps !== "no_object") insert(prior, keeps === undefined ? "leaving" : "abandoned");
+        if (stage === "forgotten") {
+          insert(prior, "abandoned");
+          return;
+        }
+        const { outcome, reason } = decideStoredRemoval(kind, plainObject(prior), data, planned);
+        if (reason !== "no_object") insert(prior, outcome === "keep" ? "abandoned" : "leaving");
       }
     }
   }

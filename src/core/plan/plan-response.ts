@@ -21,7 +21,7 @@ import { findReasonNotToRun, isBeforeAction, planBeforeActionDeletion } from "..
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
 import { lacksInheritedValue } from "../objects/object-peers.ts";
-import { classifyRevocation, getKeepReason } from "../objects/object-removal.ts";
+import { decideStoredRemoval } from "../objects/object-removal.ts";
 import { planInheritedDirectories } from "../ownership/created-directories.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
@@ -231,10 +231,9 @@ function getKeepDecision(
     const keeps = findReasonNotToRun(context, request);
     return keeps === undefined ? {} : { keeps };
   }
-  const keeps = getKeepReason(kind, plainObject(prior), data, config);
-  if (keeps !== undefined) return { keeps };
-  const revokes = classifyRevocation(kind, plainObject(prior), data);
-  return revokes ? { revokes } : {};
+  const { outcome, reason } = decideStoredRemoval(kind, plainObject(prior), data, config);
+  if (outcome === "keep") return { keeps: reason };
+  return outcome === "revoke" ? { revokes: reason } : {};
 }
 
 /** Returns the files that the stored and the planned object of a step edit, if the plan has read them. */

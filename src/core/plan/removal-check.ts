@@ -14,6 +14,7 @@ import { downgradePersistentErrors } from "../../resources/framework/setting-dia
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
+import { decideRemoval } from "../../revision/decide-removal.ts";
 import { type Decision, recreatesObject } from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -24,12 +25,11 @@ import { forecastRemoval } from "../forecast/forecast-removal.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import { keepsModifiedContent } from "../objects/ignored-content.ts";
-import { getKeepReason, isKeptByDefault, revokesAccess } from "../objects/object-removal.ts";
-import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-package.ts";
+import { getRemovalEvidence } from "../objects/object-removal.ts";
+import { readRemovalFacts } from "../objects/removal-facts.ts";
+import { releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
-import type { StepScope } from "../ownership/step-scope.ts";
-import type { ApplyRequest, PlanRequest } from "../provider.ts";
+import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { attributeToRestore } from "../restore/index.ts";
@@ -65,12 +65,14 @@ export async function checkRemoval(
   const context = withOneRemovalRead(plain, kind);
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
-  const keeps = getKeepReason(kind, stored, data, planned);
-  if (keeps === "no_object") return emptyCheckResult;
-  const mayStayByDefault = keeps === undefined ? isKeptByDefault(kind, stored) : keeps === "default";
+  const evidence = getRemovalEvidence(kind, stored, data, planned);
+  const { outcome, reason } = decideRemoval(evidence);
+  if (reason === "no_object") return emptyCheckResult;
+  const isKept = outcome === "keep";
+  const staysByDefault = reason === "default" || reason === "account";
   const mayLeaveAccess =
-    mayStayByDefault && kind.removal?.leavesAccess !== undefined && !isDeclaredAbsent(stored);
-  if (keeps !== undefined && !mayLeaveAccess && !editsDeliveredFile(context, kind, prior, "restoring"))
+    staysByDefault && kind.removal?.leavesAccess !== undefined && !isDeclaredAbsent(stored);
+  if (isKept && !mayLeaveAccess && !editsDeliveredFile(context, kind, prior, "restoring"))
     return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.
   const unread = { ...emptyCheckResult, needsNoOperation: isDeclaredAbsent(stored) && !kind.program };
@@ -80,13 +82,13 @@ export async function checkRemoval(
     // Without a refresh, no other query identifies the machine for `Decision.machine`.
     void context.machines.getId(session);
     // A live condition (L3) keeps the access that the kind would revoke.
-    const actual = keeps && revokesAccess(kind, stored, data) ? { ...data, keepsAccess: true } : data;
+    const actual = isKept && evidence.declaresAccess ? { ...data, keepsAccess: true } : data;
     const leavesAccess = mayLeaveAccess
       ? await describeKeptAccess(context, kind, session, stored, actual)
       : [];
-    if (mayLeaveAccess && keeps !== undefined) return { diagnostics: [], leavesAccess };
+    if (mayLeaveAccess && isKept) return { diagnostics: [], leavesAccess };
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
-    const [checkResult, left, edits, forecast, removalNotes, kept] = await Promise.all([
+    const [checkResult, left, edits, forecast, removalNotes, facts] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored,
         ownership: getRemovalOwnership({ context, session, kind }, { prior, data }),
@@ -99,12 +101,21 @@ export async function checkRemoval(
       describeRemoval(context, kind, session, { prior, priorPrivate }, data).then((lines) =>
         attributeToRestore({ context, session, kind }, prior, lines),
       ),
-      findKeptFile({ context, session, kind }, { prior, isRecreated: recreatesObject(decision) }, data),
+      readRemovalFacts(
+        { context, session, kind },
+        { prior, isRecreated: recreatesObject(decision) },
+        data,
+        "plan_removal",
+      ),
     ]);
-    if (kept !== undefined) return kept;
-    // An account without access to revoke is simply kept.
-    if (forecast?.needsNoOperation && isKeptByDefault(kind, stored))
-      return { diagnostics: [], keeps: "default", leavesAccess };
+    const informed = decideRemoval({
+      ...evidence,
+      facts: { ...facts, needsNoOperation: forecast?.needsNoOperation },
+    });
+    if (informed.outcome === "keep" && !isKept) {
+      const notes = informed.reason === "packaged" ? [`belongs to the package ${facts.package}`] : [];
+      return { diagnostics: [], keeps: informed.reason, leavesAccess, removalNotes: notes };
+    }
     const mayRemoveDirectories = listDirectories(data.created).length > 0;
     // The apply first rolls back a removal that a killed run has not confirmed, and then repeats it.
     const isRepeated =
@@ -138,21 +149,6 @@ function withOneRemovalRead(context: ProviderContext, own: object): ProviderCont
     return shared as Promise<never>;
   };
   return { ...context, facts: { read } };
-}
-
-/** Returns the result for a file that stays, because a package or an application now has it. */
-async function findKeptFile(
-  scope: StepScope,
-  request: Pick<ApplyRequest, "prior" | "isRecreated">,
-  data: PrivateData,
-): Promise<PlanCheckResult | undefined> {
-  const [claimant, isModified] = await Promise.all([
-    findClaimingPackage(scope.context, scope.session, scope.kind, plainObject(request.prior)),
-    keepsModifiedContent(scope, request, data, "plan_removal"),
-  ]);
-  if (claimant !== undefined)
-    return { diagnostics: [], keeps: "packaged", removalNotes: [`belongs to the package ${claimant}`] };
-  return isModified ? { diagnostics: [], keeps: "modified" } : undefined;
 }
 
 /** Returns the lines that removing the object changes in the files that its step edits. */

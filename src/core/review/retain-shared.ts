@@ -14,15 +14,22 @@ import {
   subtractKeys,
   uniqueKeys,
 } from "../../model/key.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { sharedAccount } from "../../resources/framework/ownership.ts";
 import { kinds } from "../../resources/index.ts";
+import {
+  avoidsHost,
+  decideRemoval,
+  type RemovalDecision,
+  type RemovalEvidence,
+} from "../../revision/decide-removal.ts";
 import { upToDate } from "../../revision/forecast.ts";
-import { type Decision, getRevocation, type KeepOnHostReason } from "../../revision/plan-decision.ts";
+import { type Decision, getRevocation } from "../../revision/plan-decision.ts";
 import { once } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isWithinPath } from "../../values/path.ts";
 import { changeDeletesData, getDataLossDeclaration } from "../objects/data-loss-warning.ts";
-import { keepObject, removesObject } from "../objects/object-removal.ts";
+import { getRemovalEvidence, keepObject, removesObject } from "../objects/object-removal.ts";
 import type { ReleasedObject } from "../ownership/declared-objects.ts";
 import {
   changesId,
@@ -30,7 +37,8 @@ import {
   findReleasedObject,
   mayRenameData,
 } from "../ownership/declared-objects.ts";
-import { decodePrivate } from "../stored/private-data.ts";
+import { decodePrivate, noPrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import type { Change } from "./change.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -78,15 +86,17 @@ export function decideVerdict(released: ReleasedObject, declared: DeclaredObject
     const successors = releases.flatMap(({ successor }) => successor ?? []);
     const successor = successors.find(({ shares }) => shares === "object") ?? successors[0];
     if (successor !== undefined) {
-      const revocation = revokeUnsharedParts(released, kept);
-      if (revocation !== undefined) return revocation;
       const holder = successor.step.change;
-      const keeps = getRetention(successor.shares === "contents", isItself(holder));
+      const claimant = getRetention(successor.shares === "contents", isItself(holder));
+      const unclaimed = subtractKeys(released.parts, kept);
+      const removal = decideWithClaimant(change, claimant, unclaimed);
+      if (removal.outcome === "revoke") return revokeUnclaimedParts(released, unclaimed, kept);
       return {
-        decision: avoidingHost.has(decision.keeps)
-          ? decision
-          : withLeftovers(keepObject(change, keeps), released, kept, successor.step),
-        retention: keeps,
+        decision:
+          removal.reason === claimant
+            ? withLeftovers(keepObject(change, claimant), released, kept, successor.step)
+            : decision,
+        retention: claimant,
         retainedBy: holder.subject.address,
         kept: [ownObject, ...kept],
       };
@@ -107,12 +117,30 @@ function getRetention(sharesContents: boolean, isOwnReplacement: boolean): NonNu
   return isOwnReplacement ? "same_object" : "shared";
 }
 
-/** Limits the revocation of an account that another step declares to the parts that no step claims, if there are any. */
-function revokeUnsharedParts(released: ReleasedObject, kept: readonly Key[]): Verdict | undefined {
+/** Decides on a removal again. The provider's decision stands for the cause and the facts, which the review does not have. */
+function decideWithClaimant(
+  { type, before, decision }: Change,
+  claimant: RemovalEvidence["claimant"],
+  unclaimed: readonly Key[],
+): RemovalDecision {
+  // The cast is safe, because only a step releases an object.
+  const kind = kinds.get(type) as StepKind;
+  return decideRemoval({
+    ...getRemovalEvidence(kind, plainObject(before), noPrivateData),
+    cause: avoidsHost(decision.keeps) ? decision.keeps : "undeclared",
+    declaresAccess: getRevocation(decision) !== undefined,
+    claimant,
+    hasUnclaimedParts: unclaimed.length > 0,
+  });
+}
+
+/** Limits the revocation of an account that another step declares to the parts that no step claims. */
+function revokeUnclaimedParts(
+  released: ReleasedObject,
+  parts: readonly Key[],
+  kept: readonly Key[],
+): Verdict {
   const { leavesAccess: _, ...decision } = released.change.decision;
-  if (getRevocation(decision) !== "account") return undefined;
-  const parts = subtractKeys(released.parts, kept);
-  if (parts.length === 0) return undefined;
   const besides = parts.map(
     (part) => `revokes the ${describePart(released, part)}, which no other step declares`,
   );
@@ -178,14 +206,6 @@ function withoutRemovals(decision: Decision): Decision {
 export const mayDeleteContents = (change: Change): boolean =>
   changeDeletesData(change) ||
   findReleasedObject(change)?.claims.some(({ owns, key }) => owns === "parts" && isPathKey(key)) === true;
-
-/** The reasons that a retention must not replace, because they also keep the apply from contacting the host. */
-const avoidingHost: ReadonlySet<KeepOnHostReason | undefined> = new Set([
-  "forgotten",
-  "host_gone",
-  "host_removed",
-  "host_replaced",
-]);
 
 /** Checks whether an object is deleted only after its replacement has been created. */
 const isDeletedLast = ({ createFirst, reasons }: Decision): boolean =>

@@ -2,7 +2,7 @@
 
 import {
   beginRemoval,
-  decideRemoval,
+  buildRemovalOperations,
   type Removal,
   type RemovalResult,
   readRemoval,
@@ -78,7 +78,7 @@ async function decideMembers(removals: readonly Removal[]): Promise<readonly (Me
     const step = toBatchStep(work, prior, read.found);
     const found = predictInBatch(kind, step, changing);
     if (found === undefined) break;
-    const operations = await decideRemoval(work, { ...read, found });
+    const operations = await buildRemovalOperations(work, { ...read, found });
     const fitted = await fitIntoBatch(work, prior, operations, changing);
     if (fitted === undefined) break;
     const isSeparate = !fitted.guarded && !kind.execution!.batch!.merge;
