@@ -18,6 +18,7 @@ import type { IdleReason } from "../revision/forecast.ts";
 import type { Decision, DependencyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
+import type { FileCopy } from "../values/file-copy.ts";
 import type { ReportEntry } from "../values/report-entry.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { StepIdentity } from "../values/step-name.ts";
@@ -360,6 +361,8 @@ export interface ApplyResponse {
   readonly skipReason?: string;
   /** The step's own account of its work, if it gives one. */
   readonly report?: readonly ReportEntry[] | undefined;
+  /** The copies that the host has kept of the content that the step replaced or deleted, also if it then failed. */
+  readonly copies?: readonly FileCopy[];
   /** Whether a failed step may have finished or must be resumed. It returns no new object, and its journal entry must stay. */
   readonly mayBeComplete?: true;
   /** Whether a step has failed before it could change anything, for example in `validate`. */
