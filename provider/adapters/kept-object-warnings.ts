@@ -18,7 +18,7 @@ const stepAdvice =
 /** The other reasons are explicit settings, or have a warning for the whole host. */
 const explanations: Partial<Record<KeepOnHostReason, string>> = {
   packaged: `A package has claimed the file. ${stepAdvice}`,
-  modified: `its ignored content was modified on the host. ${stepAdvice}`,
+  modified: `it has a change on the host that its drift block keeps. ${stepAdvice}`,
   there_before: `Conn3x has no record that it created the object. ${stepAdvice}`,
   default: `it is kept by default. ${stepAdvice}`,
   module_kept:

@@ -7,7 +7,7 @@ import { fromPlain, type PlainObject, toPlain } from "../values/plain-data.ts";
 import { bool, type ResourceSchema, schemaType, string, stringList } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, type Value } from "../values/value.ts";
 import { decide } from "./decide-instance-action.ts";
-import { driftWarning, findIneffectiveIgnores, validateIgnoreList } from "./drift-policy.ts";
+import { driftWarning, listIgnoredSettings, validateIgnoreList } from "./drift-policy.ts";
 
 const text = { description: "" };
 const schema: ResourceSchema = {
@@ -173,17 +173,15 @@ describe("D4: validation of drift.ignore", () => {
   });
 
   test.each([
-    [{ secret_content: "a" }, ["content"], ['use mode = "warn"']],
-    [{ source: "a" }, ["content", "content_base64"], ['use mode = "warn"']],
-    [{ content_base64: "YQ==" }, ["content"], ['ignore "content_base64"']],
-    [{ content: "a" }, ["content", "content_base64"], []],
-    [{ source: "a" }, ["mode"], []],
-  ])("warns only if a file with %j is overwritten although it ignores %j", (settings, ignore, advice) => {
-    const file = kinds.get("conn3x_file")!.schema;
-    const config = getFields(fromPlain({ ...settings, drift: { mode: null, ignore } }, schemaType(file)))!;
-    expect(findIneffectiveIgnores(file, config).map(({ detail }) => detail)).toEqual(
-      advice.map((text) => expect.stringContaining(text)),
-    );
+    ["file", { source: "a" }, ["content"], ["content", "content_base64", "source"]],
+    ["file", { secret_intact: true }, ["content"], ["content", "content_base64", "source", "secret_content"]],
+    ["file", { source: "a" }, ["mode"], ["mode"]],
+    ["line", { secret_intact: true }, ["line"], ["line", "secret_line"]],
+    ["selinux", { boolean: "a" }, ["mode"], ["mode"]],
+  ])("a %s step with %j that ignores %j ignores %j", (name, settings, ignore, expected) => {
+    const of = kinds.get(`conn3x_${name}`)!.schema;
+    const object = getFields(fromPlain({ ...settings, drift: { mode: null, ignore } }, schemaType(of)))!;
+    expect([...listIgnoredSettings(of, object)]).toEqual(expected);
   });
 
   test("advises drift.ignore only for a setting that it accepts", () => {

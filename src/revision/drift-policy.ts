@@ -46,6 +46,34 @@ export function parseDriftPolicy(object: ResourceAttributesAndBlocks): DriftPoli
 /** Returns the drift mode of a configured or stored object that is not null. */
 export const getDriftMode = (object: Value): DriftMode => parseDriftPolicy(getFields(object)!).mode;
 
+/**
+ * Returns the names in `drift.ignore`, and those of the settings that give the same value in another form. Ignoring `content`
+ * thus also covers a file's `source` and `secret_content` (rule D2).
+ *
+ * @param stored the object whose flags show which secrets are in use. A step that switches to a secret must write it once.
+ */
+export function listIgnoredSettings(
+  schema: BlockSchema,
+  object: ResourceAttributesAndBlocks,
+  stored = object,
+): ReadonlySet<string> {
+  const { ignore } = parseDriftPolicy(object);
+  if (ignore.size === 0) return ignore;
+  const groups = new Set([...ignore].flatMap((name) => schema.attributes[name]?.oneOf ?? []));
+  const alternatives = attributeEntries(schema).flatMap(([name, { oneOf, identity, writeOnly }]) => {
+    const isAlternative = oneOf !== undefined && groups.has(oneOf) && !identity;
+    const isUnusedSecret = writeOnly !== undefined && isNull(stored.get(writeOnly)!);
+    return isAlternative && !isUnusedSecret && isReadFromHost(schema, name) ? name : [];
+  });
+  return ignore.union(new Set(alternatives));
+}
+
+/** Checks whether a refresh reads a setting, or an attribute that reports its drift. */
+const isReadFromHost = (schema: BlockSchema, setting: string): boolean =>
+  attributeEntries(schema).some(
+    ([name, { observed, follows }]) => observed && (name === setting || follows?.includes(setting)),
+  );
+
 /** The configuration to plan with. Settings whose drift is ignored are set to their current values on the host. */
 export interface ConfigWithIgnoredDrift {
   readonly config: ResourceAttributesAndBlocks;
@@ -68,9 +96,10 @@ export function substituteIgnoredSettings(
   applied: ResourceAttributesAndBlocks | undefined,
   rewritten: ReadonlySet<string> = new Set(),
 ): ConfigWithIgnoredDrift {
-  const { mode, ignore } = parseDriftPolicy(config);
   if (prior === undefined || applied === undefined)
     return { config, externallyManaged: new Set(), diagnostics: [] };
+  const { mode } = parseDriftPolicy(config);
+  const ignore = listIgnoredSettings(schema, config, prior);
   const warned = mode === "warn" ? findUneditedDrift(schema, config, prior, applied, rewritten) : [];
   // Skip settings whose configured or prior value is null. OpenTofu lets a provider plan the prior value instead of the
   // configured one only if both are set.
@@ -79,14 +108,29 @@ export function substituteIgnoredSettings(
       !isNull(config.get(name)!) &&
       (schema.attributes[name]?.writeOnly !== undefined || !isNull(prior.get(name)!)),
   );
-  if (externallyManaged.length === 0) return { config, externallyManaged: new Set(), diagnostics: [] };
+  // All forms of an ignored value are externally managed, so that neither a new source file nor another form rewrites it.
+  const forms = [...ignore].filter((name) => hasSetForm(schema, config, ignore, name));
+  if (externallyManaged.length + forms.length === 0)
+    return { config, externallyManaged: new Set(), diagnostics: [] };
   const substituted = new Map(config);
   for (const name of externallyManaged) substituted.set(name, prior.get(name)!);
   return {
     config: substituted,
-    externallyManaged: new Set(externallyManaged),
+    externallyManaged: new Set([...externallyManaged, ...forms]),
     diagnostics: warned.map((name) => driftWarning(schema, name)),
   };
+}
+
+/** Checks whether a setting is one of several alternatives, of which the configuration sets an ignored one. */
+function hasSetForm(
+  { attributes }: BlockSchema,
+  config: ResourceAttributesAndBlocks,
+  ignore: ReadonlySet<string>,
+  name: string,
+): boolean {
+  const group = attributes[name]?.oneOf;
+  if (group === undefined) return false;
+  return ignore.values().some((other) => attributes[other]?.oneOf === group && !isNull(config.get(other)!));
 }
 
 /**
@@ -120,7 +164,8 @@ export function findExternallyManagedSettings(
   prior: ResourceAttributesAndBlocks,
 ): ReadonlySet<string> {
   const planned = updated ?? prior;
-  const { mode, ignore } = parseDriftPolicy(planned);
+  const { mode } = parseDriftPolicy(planned);
+  const ignore = listIgnoredSettings(schema, planned);
   const unseen = updated === undefined ? [] : findPlaceholderSettings(schema, updated, prior);
   const intactAttributes = new Set(writeOnlySettings(schema).map(({ intact }) => intact));
   const isLeftAsObserved = (name: string) => {
@@ -136,10 +181,11 @@ export function findExternallyManagedSettings(
     const value = planned.get(name)!;
     return !isNull(value) && isWhollyKnown(value) && !valuesEqual(value, prior.get(name)!);
   };
-  const externallyManaged = attributeEntries(schema).flatMap(([name, { follows, writeOnly }]) => {
-    // `drift.ignore` has no effect on an unset setting. For example, ignoring `content` must not hide changes to a file
-    // that uses `source`.
-    const isIgnored = ignore.has(name) && (writeOnly !== undefined || !isNull(planned.get(name)!));
+  const externallyManaged = attributeEntries(schema).flatMap(([name, attribute]) => {
+    const { follows, writeOnly } = attribute;
+    const hasValue =
+      writeOnly !== undefined || attribute.default !== undefined || !isNull(planned.get(name)!);
+    const isIgnored = ignore.has(name) && hasValue;
     if (isIgnored || unseen.includes(name) || (isIgnorable(schema, name) && isLeftAsObserved(name)))
       return [name];
     return follows !== undefined && isLeftAsObserved(name) && !follows.some(isEdited)
@@ -150,6 +196,21 @@ export function findExternallyManagedSettings(
     follows?.some((name) => externallyManaged.includes(name)),
   );
   return new Set([...externallyManaged, ...following.map(([name]) => name)]);
+}
+
+/**
+ * Returns an observed object without the drift of the ignored settings that rely on their default. A plan could not keep
+ * the host's value for them, because the plugin protocol requires null for an unset setting.
+ */
+export function withoutIgnoredDefaults(schema: BlockSchema, applied: Value, observed: Value): Value {
+  const before = getFields(applied)!;
+  const unset = [...parseDriftPolicy(before).ignore].filter(
+    (name) => schema.attributes[name]?.default !== undefined && isNull(before.get(name)!),
+  );
+  if (unset.length === 0) return observed;
+  const fields = new Map(getFields(observed)!);
+  for (const name of unset) fields.set(name, before.get(name)!);
+  return { type: observed.type, data: fields };
 }
 
 /** Creates the warning for a setting whose drift is only reported. */
@@ -207,27 +268,6 @@ export function validateIgnoreList(schema: BlockSchema, drift: Value | undefined
         },
       ];
     });
-}
-
-/** Warns if `drift.ignore` lists an unset setting instead of its alternative, because edits would still be overwritten. */
-export function findIneffectiveIgnores(
-  schema: BlockSchema,
-  config: ResourceAttributesAndBlocks,
-): readonly Diagnostic[] {
-  const { ignore } = parseDriftPolicy(config);
-  if (ignore.size === 0) return [];
-  return attributeEntries(schema).flatMap(([name, { oneOf }]) => {
-    if (oneOf === undefined || ignore.has(name)) return [];
-    const ignored = [...ignore].find((other) => schema.attributes[other]?.oneOf === oneOf);
-    if (ignored === undefined || isNull(config.get(name)!) || !isNull(config.get(ignored)!)) return [];
-    const advice = isIgnorable(schema, name) ? `ignore "${name}"` : 'use mode = "warn"';
-    return warningDiagnostic(
-      "ignored-setting-not-set",
-      "Ignored setting is not set",
-      `The step sets "${name}", so ignoring "${ignored}" has no effect, and an apply reverts changes on the host. To keep them, ${advice} instead.`,
-      { attribute: at("drift", "ignore") },
-    );
-  });
 }
 
 function explainNotIgnorable(schema: BlockSchema, name: string): string | undefined {

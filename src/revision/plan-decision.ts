@@ -116,7 +116,7 @@ export type KeepOnHostReason =
   | "there_before"
   /** A package has claimed the file since Conn3x created it. */
   | "packaged"
-  /** The content is in `drift.ignore`, and has changed on the host. */
+  /** The object has changed on the host under a hold, or in its ignored content. */
   | "modified"
   /** Another resource manages the same object on the host, such as the same package. */
   | "shared"

@@ -38,8 +38,10 @@ export function ownershipSuite(
     test("ignore", () => check("ignore", { ignore: [setting] }));
     if (checksCore) test("warn", () => check("warn", { mode: "warn" }));
     const standard = kinds.get(type)!.schema.attributes[setting]!.default;
-    if (standard !== undefined && standard === row.settings("/root")[setting])
+    if (standard !== undefined && standard === row.settings("/root")[setting]) {
       defineHoldTests(withDefault, "a change of the default", row.byHand);
+      test("ignore the default", () => check("ignore", { ignore: [setting] }, { [setting]: null }));
+    }
 
     async function withDefault(): Promise<CaseFixture> {
       const root = await stage().makeRoot();
@@ -48,11 +50,15 @@ export function ownershipSuite(
       return createCaseFixture(stage(), sessions, { type, settings }, root);
     }
 
-    async function check(mode: "ignore" | "warn", drift: PlainObject): Promise<void> {
+    async function check(
+      mode: "ignore" | "warn",
+      drift: PlainObject,
+      unset: PlainObject = {},
+    ): Promise<void> {
       const root = await stage().makeRoot();
       const driver = createDriver(provider, type);
       const shell = async (script: string) => expect(await stage().shell(script), script).toBe(0);
-      const managed = { ...row.settings(root), ssh: stage().ssh };
+      const managed = { ...row.settings(root), ...unset, ssh: stage().ssh };
       const settings = { ...managed, drift };
       const edited = { ...settings, ...row.beside };
       const warnings = async (stored: StoredInstance, config: PlainObject) => {

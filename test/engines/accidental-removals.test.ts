@@ -49,7 +49,7 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
     writeFileSync(inRoot("managed"), "data");
 
     const { output } = await apply(text([file("moved", { path: "new" })]));
-    expect(output.replace(/\s+/g, " ")).toContain("its ignored content was modified on the host");
+    expect(output.replace(/\s+/g, " ")).toContain("a change on the host that its drift block keeps");
     expect(kept.map(read)).toEqual(kept.map(() => "data"));
     expect(read("block")).toContain("data");
     expect(["same", "intact"].map(read)).toEqual([undefined, undefined]);

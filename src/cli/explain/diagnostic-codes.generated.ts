@@ -274,7 +274,6 @@ export const diagnosticCodes: readonly string[] = [
   "hosts-in-different-shards",
   "hosts-need-review",
   "ignored-attribute",
-  "ignored-setting-not-set",
   "import-block-in-module",
   "import-host-mismatch",
   "import-not-supported",

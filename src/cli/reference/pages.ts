@@ -154,7 +154,7 @@ Ending the hold repairs the object and runs its handlers. [Handle a hot-fix](../
 - Changed settings, source files, secrets, triggers and conditions still apply, and so do \`-replace\` and unfinished work. Under \`warn\`,
   the plan warns if an edit overwrites a change or creates a missing object. The \`drift\` block is not an edit, and \`moved\` keeps the hold.
 - Under \`warn\`, a replaced machine gets every object again. \`disabled\` notices neither that nor a deletion.
-- Removing a step whose object is missing only removes it from the state.
+- Removing a step whose object is missing or [has been edited](lifecycle.md#objects-with-extra-protection) only removes it from the state.
 - A later step or a handler that needs a held, missing object is skipped with a warning. Examples are a file in a deleted directory and
   the restart of a deleted unit. It is applied when the hold ends.
 - Under \`warn\`, the same applies to the handler of a held service that was stopped, because a restart would start it.

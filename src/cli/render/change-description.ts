@@ -156,7 +156,7 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   there_before: "Conn3x did not create it",
   packaged: 'a package needs it; to remove it, first apply the unchanged step with on_remove = "delete"',
   modified:
-    'its ignored content was modified on the host; to remove it, first apply the unchanged step with on_remove = "delete"',
+    'it has a change on the host that its drift block keeps; to remove it, first apply the unchanged step with on_remove = "delete"',
   shared: "another step or resource also manages it",
   same_object: "the replacement is the same object",
   managed_contents: "another step manages a path inside it",

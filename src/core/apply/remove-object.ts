@@ -99,7 +99,11 @@ export async function readRemoval(scope: Removal): Promise<RemovalRead | undefin
   const [found, owned, facts] = await Promise.all([
     context.facts.read(session, kind, prior, "remove"),
     releaseClaimedFile(context, session, kind, prior, data),
-    readRemovalFacts(scope, request, data, "remove"),
+    readRemovalFacts(
+      scope,
+      { prior: request.prior, isRecreated: request.isRecreated, isReplacedInPlace: request.keepsAccess },
+      data,
+    ),
   ]);
   // The read may have revealed that another step has written the same file through a symlink.
   const claimant = isWrittenByAnother(scope, request.prior) ? "shared" : undefined;

@@ -9,7 +9,7 @@ import type { Key } from "../../model/key.ts";
 import { subtractKeys, uniqueKeys } from "../../model/key.ts";
 import { getDriftMode } from "../../revision/drift-policy.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { findIgnoredContent } from "../guards/kind-safeguards.ts";
+import { listIgnoredContent } from "../guards/kind-safeguards.ts";
 import { takeReportedDirectories } from "../ownership/created-directories.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
 import { deleteOnceSaved, findRecordedOrigins, recordOrigins } from "../ownership/origin-records.ts";
@@ -114,10 +114,10 @@ export function reportBegin(work: StartedStep): SaveConfirmation | undefined {
  * recorded. Otherwise the next plan would mistake it for a configuration change. Ignored content stays recorded too,
  * so that a removal can compare it with the content that Conn3x wrote.
  */
-function privateDataAfterApply({ request, ignored, data: planned }: DecodedStep): PrivateData {
+function privateDataAfterApply({ kind, request, ignored, data: planned }: DecodedStep): PrivateData {
   const { unsettled: _unsettled, imported: _imported, readAt: _readAt, unread: _unread, ...data } = planned;
   const isTolerated =
-    getDriftMode(request.planned) === "warn" || findIgnoredContent(request.planned) !== undefined;
+    getDriftMode(request.planned) === "warn" || listIgnoredContent(kind, request.planned).length > 0;
   return {
     ...data,
     applied: new Map([...data.applied].filter(([name]) => isTolerated && ignored.has(name))),

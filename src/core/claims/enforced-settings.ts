@@ -1,6 +1,6 @@
 /** @module Determines which settings of an instance an apply enforces. */
 
-import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { listIgnoredSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
@@ -19,8 +19,8 @@ const getSettingSets = memoize((_: ResourceSchema) => new Map<string, ReadonlySe
 export function enforcedSettings(schema: ResourceSchema, config: Value): ReadonlySet<string> {
   const fields = getFields(config);
   if (fields === undefined) return new Set();
-  const { mode, ignore } = parseDriftPolicy(fields);
-  if (mode !== "enabled") return new Set();
+  if (parseDriftPolicy(fields).mode !== "enabled") return new Set();
+  const ignore = listIgnoredSettings(schema, fields);
   const sets = getSettingSets(schema);
   let key = ignore.size === 0 ? "" : JSON.stringify([...ignore]);
   fields.forEach((value, name) => {

@@ -9,10 +9,12 @@ import {
   isNetworkPath,
   type NetworkService,
 } from "../../resources/framework/network-services.ts";
+import { isFileContent } from "../../resources/framework/text/file-content.ts";
 import type { BuiltInKindName } from "../../resources/index.ts";
-import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getDriftMode, listIgnoredSettings } from "../../revision/drift-policy.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { attributeEntries, isConfigurable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value-representation.ts";
 import { normalizePath } from "./guarded-paths.ts";
 import { findSafety } from "./safety-table.ts";
@@ -184,17 +186,34 @@ export const findRemoteServerSetting = ({ login_host: host }: PlainObject): stri
 export const hasIdentityError = (stored: Value): boolean =>
   typeof getFields(stored)?.get("identity_error")?.data === "string";
 
+/** The settings that describe the permissions or the running state of an object. A deletion loses no work with them. */
+const stateSettings = new Set(["mode", "owner", "group", "state", "enabled", "running", "mounted", "active"]);
+
 /**
- * Returns the attribute that shows the content of an object, if the step tolerates its drift. For a file with a `source` or a
- * secret, only the drift mode can do that.
+ * Returns the attributes whose drift a removal can keep. The objects of a kind that controls access have none, because a
+ * change on the host must not keep a grant or an open port alive.
  */
-export function findIgnoredContent(object: Value): string | undefined {
-  const fields = getFields(object)!;
-  const { ignore, mode } = parseDriftPolicy(fields);
-  const isSet = (name: string): boolean => fields.get(name)?.data != null;
-  if (mode === "warn" && fields.has("content_base64")) {
-    if (isSet("source")) return "sha256";
-    if (isSet("secret_intact")) return "secret_intact";
-  }
-  return ["content", "content_base64"].find((name) => ignore.has(name) && isSet(name));
+function listKeepableAttributes({ type, schema }: StepKind): readonly string[] {
+  if (findSafety(type)?.purpose === "access") return [];
+  return attributeEntries(schema).flatMap(([name, attribute]) => {
+    const showsSetting = isConfigurable(attribute) || attribute.follows !== undefined;
+    return attribute.observed && showsSetting && !stateSettings.has(name) ? name : [];
+  });
+}
+
+/** Returns the attributes whose drift makes the removal of a held step keep its object (rule D1). */
+export const listHeldAttributes = (kind: StepKind, object: Value): readonly string[] =>
+  getDriftMode(object) === "enabled" ? [] : listKeepableAttributes(kind);
+
+/** Returns the attributes that show the ignored content of a file, or of an entry in a file (rule D2). */
+export function listIgnoredContent(kind: StepKind, object: Value): readonly string[] {
+  const { attributes } = kind.schema;
+  const ignored = listIgnoredSettings(kind.schema, getFields(object)!);
+  // The `value` of a kernel parameter or of a debconf question is not the content of a file.
+  const isContent = (name: string) => name === "content" || ("path" in attributes && isFileContent(name));
+  if (!ignored.values().some(isContent)) return [];
+  return listKeepableAttributes(kind).filter((name) => {
+    const shown = attributes[name]!.follows ?? [name];
+    return shown.some((setting) => ignored.has(setting));
+  });
 }

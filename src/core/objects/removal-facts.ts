@@ -1,16 +1,26 @@
-/** @module Reads the facts for which a removal keeps an object that Conn3x created (rules D2 and G4). */
+/** @module Reads the facts for which a removal keeps an object that Conn3x created (rules D1, D2 and G4). */
 
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
-import { secretContentFlag } from "../../resources/framework/text/file-content.ts";
 import type { RemovalFacts } from "../../revision/decide-removal.ts";
-import { findIgnoredContent } from "../guards/kind-safeguards.ts";
+import { getFields } from "../../values/nested-values.ts";
+import type { Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+import { listHeldAttributes, listIgnoredContent } from "../guards/kind-safeguards.ts";
 import { findClaimingPackage } from "../ownership/claiming-package.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
-import type { ApplyRequest } from "../provider.ts";
+import { isOnHost } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
-import { plainObject } from "../terraform-value-conversion.ts";
+import { withIntactFlags } from "../stored/write-only-settings.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 
-type RemovalRequest = Pick<ApplyRequest, "prior" | "isRecreated">;
+/** The stored object of a removal, and its relation to the object that replaces it. */
+export interface RemovalRequest {
+  readonly prior: Value;
+  /** Whether `-replace` names the step, which requests its content again. */
+  readonly isRecreated: boolean | undefined;
+  /** Whether a replacement creates the same object again. That is an edit of the step, which a hold does not stop. */
+  readonly isReplacedInPlace: boolean | undefined;
+}
 
 /**
  * Returns the facts for `decideRemoval`. The host is not read for `on_remove = "delete"`, which outranks all of them.
@@ -19,32 +29,36 @@ type RemovalRequest = Pick<ApplyRequest, "prior" | "isRecreated">;
  */
 export async function readRemovalFacts(
   scope: StepScope,
-  request: RemovalRequest,
+  { prior, isRecreated, isReplacedInPlace }: RemovalRequest,
   data: PrivateData,
-  purpose: "plan_removal" | "remove",
 ): Promise<RemovalFacts> {
-  const prior = plainObject(request.prior);
-  if (prior.on_remove === "delete") return {};
+  const stored = plainObject(prior);
+  if (stored.on_remove === "delete") return {};
+  const applied = lastApplied(prior, data);
+  const ignored = isRecreated ? [] : listIgnoredContent(scope.kind, applied);
+  const held = isRecreated || isReplacedInPlace ? [] : listHeldAttributes(scope.kind, applied);
   const [claimingPackage, isModified] = await Promise.all([
-    findClaimingPackage(scope, prior),
-    hasModifiedContent(scope, request, data, purpose),
+    findClaimingPackage(scope, stored),
+    hasChanged(scope, applied, data, [...ignored, ...held]),
   ]);
   return { package: claimingPackage, isModified };
 }
 
-/** Checks whether ignored content is no longer the one that Conn3x wrote. `-replace` requests that content again. */
-async function hasModifiedContent(
+/** Checks whether one of some attributes has another value on the host than after the last apply. */
+async function hasChanged(
   { context, session, kind }: StepScope,
-  { prior, isRecreated }: RemovalRequest,
+  applied: Value,
   data: PrivateData,
-  purpose: "plan_removal" | "remove",
+  names: readonly string[],
 ): Promise<boolean> {
-  const name = findIgnoredContent(prior);
-  // Any content of a sudoers file may grant access.
-  if (name === undefined || isRecreated || kind.removal?.revokes) return false;
-  // Only the refresh has compared the host's content with the hash of a secret.
-  if (name === secretContentFlag) return plainObject(prior)[name] === false;
-  const applied = plainObject(lastApplied(prior, data));
-  const found = await context.facts.read(session, kind, applied, purpose);
-  return found.state === "present" && observeObject(kind, applied, found.facts)[name] !== applied[name];
+  if (names.length === 0) return false;
+  const object = plainObject(applied);
+  // The applied values come from a read with this purpose, and other purposes omit some follow-up queries.
+  const found = await context.facts.read(session, kind, object, "verify");
+  if (found.state !== "present" || !isOnHost(kind, found, object)) return false;
+  const observed = observeObject(kind, object, found.facts);
+  const checked = await withIntactFlags(context.hashes, kind, observed, found.facts, data);
+  const before = getFields(applied)!;
+  const now = getFields(withPlain(kind.schema, applied, checked))!;
+  return names.some((name) => !valuesEqual(before.get(name)!, now.get(name)!));
 }

@@ -26,8 +26,9 @@ import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { getRemovalEvidence } from "../objects/object-removal.ts";
-import { readRemovalFacts } from "../objects/removal-facts.ts";
+import { type RemovalRequest, readRemovalFacts } from "../objects/removal-facts.ts";
 import { releaseClaimedFile } from "../ownership/claiming-package.ts";
+import { changesId } from "../ownership/declared-objects.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -101,12 +102,7 @@ export async function checkRemoval(
       describeRemoval(context, kind, session, { prior, priorPrivate }, data).then((lines) =>
         attributeToRestore({ context, session, kind }, prior, lines),
       ),
-      readRemovalFacts(
-        { context, session, kind },
-        { prior, isRecreated: recreatesObject(decision) },
-        data,
-        "plan_removal",
-      ),
+      readRemovalFacts({ context, session, kind }, toRemovalRequest(decision, prior, planned), data),
     ]);
     const informed = decideRemoval({
       ...evidence,
@@ -138,6 +134,12 @@ export async function checkRemoval(
     throw error;
   }
 }
+
+const toRemovalRequest = (decision: Decision, prior: Value, planned: Value): RemovalRequest => ({
+  prior,
+  isRecreated: recreatesObject(decision),
+  isReplacedInPlace: decision.action === "replace" && !changesId({ before: prior, after: planned }),
+});
 
 /** Returns a context in which the checks of one removal share their read, whose follow-up query can be slow. */
 function withOneRemovalRead(context: ProviderContext, own: object): ProviderContext {

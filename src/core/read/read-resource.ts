@@ -22,7 +22,7 @@ import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { isLiveRead, type StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
-import { getDriftMode } from "../../revision/drift-policy.ts";
+import { getDriftMode, withoutIgnoredDefaults } from "../../revision/drift-policy.ts";
 import { hideDrift } from "../../revision/hold.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -456,7 +456,7 @@ async function buildReadResponse(
     const current = withPlain(kind.schema, applied, { ...seen, outdated: false });
     return { state: current, private: encodePrivate(kind.schema, settled), diagnostics: [] };
   }
-  const state = withPlain(kind.schema, applied, seen);
+  const state = withoutIgnoredDefaults(kind.schema, applied, withPlain(kind.schema, applied, seen));
   const reportsDrift = request.isFinal && !valuesEqual(state, applied);
   return {
     state,

@@ -6,7 +6,7 @@ import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.
 import { validateConfig } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { containsPlaceholder } from "../../revision/content-placeholder.ts";
-import { findIneffectiveIgnores, validateIgnoreList } from "../../revision/drift-policy.ts";
+import { validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -62,10 +62,7 @@ export function validateSettings(
   if (getPath(config, loginEntry)?.data === moduleSecretMarker)
     return [secretInModuleError({ attribute: at("ssh") })];
   const fields = getFields(config) ?? new Map<string, Value>();
-  const ignored = [
-    ...validateIgnoreList(kind.schema, fields.get("drift")),
-    ...findIneffectiveIgnores(kind.schema, fields),
-  ];
+  const ignored = validateIgnoreList(kind.schema, fields.get("drift"));
   try {
     return [...ignored, ...validateConfig(kind, plainObject(config))];
   } catch (error) {

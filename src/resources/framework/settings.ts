@@ -30,7 +30,7 @@ export const driftBlock: BlockSchema = {
     ignore: stringList({
       optional: true,
       description:
-        "The names of externally managed settings. Conn3x sets them when it creates the object, but does not compare or update them afterwards. If the object already exists, they keep their values. A kind without `on_remove`, such as `permissions`, has no object of its own and sets them in its first apply. In a `resource` block, prefer this list to `ignore_changes`, with which an outside edit changes `revision`.",
+        "The names of externally managed settings. Conn3x sets them when it creates the object, but does not compare or update them afterwards. If the object already exists, they keep their values. A name also covers the other forms of its value, so `content` covers `source` and `secret_content`. A kind without `on_remove`, such as `permissions`, has no object of its own and sets them in its first apply. In a `resource` block, prefer this list to `ignore_changes`, with which an outside edit changes `revision`.",
     }),
   },
   blocks: {},

@@ -62,5 +62,7 @@ async function checkHold(
   expect(getAttribute(repaired.state, "revision")).not.toBe(getAttribute(made.state, "revision"));
   await expectProven();
   await expectSettled(repaired, settings);
-  await expectSuccess(run().driver.apply(repaired, undefined));
+  const heldAgain = await expectSuccess(run().driver.apply(repaired, held));
+  const removed = await expectSuccess(run().driver.apply(heldAgain, undefined));
+  expect(removed.decision.keeps, "a hold keeps no object that is as it was applied").not.toBe("modified");
 }
