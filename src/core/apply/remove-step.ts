@@ -5,7 +5,6 @@ import { getSshBlock, mayBeClone } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
-import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
@@ -20,6 +19,7 @@ import { createProgress } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
 import { checkUnmount, wasUnmounted } from "../covers/unmount-in-place.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
+import { ignoresRemovalErrors } from "../guards/kind-safeguards.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -71,7 +71,7 @@ export async function removeStep(
   return prependDiagnostics(await discardOrphanedFiles(context, request), response);
 }
 
-/** Completes a failed removal with warnings if the step allows that. See `RemovalHooks.ignoresErrors`. */
+/** Completes a failed removal with warnings if the step allows that. */
 function withoutIgnoredErrors(
   context: ProviderContext,
   kind: StepKind,
@@ -79,8 +79,7 @@ function withoutIgnoredErrors(
   response: ApplyResponse,
 ): ApplyResponse {
   if (!hasErrors(response.diagnostics) || response.diagnostics.some(isConnectionFailure)) return response;
-  const prior = withDefaults(kind, plainObject(request.prior));
-  if (!kind.removal?.ignoresErrors?.({ prior }) || !isIsolated(context, kind, request)) return response;
+  if (!ignoresRemovalErrors(request.prior) || !isIsolated(context, kind, request)) return response;
   const diagnostics = response.diagnostics.map((one): Diagnostic => ({ ...one, severity: "warning" }));
   return { ...deletedResponse(request), kept: true, diagnostics };
 }

@@ -182,6 +182,10 @@ export const findRemoteServerSetting = ({ login_host: host }: PlainObject): stri
     ? "login_host"
     : undefined;
 
+/** Checks whether a step accepts that its removal fails, so that the user who controls its object cannot block the run. */
+export const ignoresRemovalErrors = (stored: Value): boolean =>
+  readSetting(stored, "ignore_removal_errors") === true;
+
 /** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
 export const hasIdentityError = (stored: Value): boolean =>
   typeof getFields(stored)?.get("identity_error")?.data === "string";

@@ -9,6 +9,7 @@ import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { includesKey, pathKey, subtractKeys } from "../../model/key.ts";
 import type { FactQuery } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { PrivateData } from "../stored/private-data.ts";
@@ -80,7 +81,7 @@ async function readClaim({ facts }: Context, session: ReadOnlySession, path: str
 }
 
 /**
- * Returns the package that has claimed the file of a step, if there is one.
+ * Returns the package that has claimed the file that a step delivers as a whole, if there is one.
  *
  * @throws HostError if the host cannot be queried
  */
@@ -88,7 +89,8 @@ export async function findClaimingPackage(
   { context, session, kind }: StepScope,
   { path }: PlainObject,
 ): Promise<string | undefined> {
-  if (!kind.removal?.keepsPackagedFile) return undefined;
+  const { isFile, delivers } = getPathTraits(kind.schema);
+  if (!isFile || delivers === undefined) return undefined;
   return readClaim(context, session, String(path));
 }
 

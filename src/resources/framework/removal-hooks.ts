@@ -69,16 +69,6 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * change of the state only, and a refusal fails the plan. The host is read with the purpose `plan_removal`. Default: false.
    */
   readonly forecast?: boolean;
-  /**
-   * Returns whether a failed removal is only a warning. It applies only with `occupies.controllingUser`. Default: false.
-   * @internal
-   */
-  readonly ignoresErrors?: (request: { readonly prior: Stored<S> }) => boolean;
-  /**
-   * If true, the file at the setting `path` stays if a package has claimed it, unless `on_remove` is `delete`. Default: false.
-   * @internal
-   */
-  readonly keepsPackagedFile?: boolean;
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
   /**

@@ -134,7 +134,6 @@ export const authorizedKeyKind = defineStep({
     }),
     revokes: ({ prior }) => addsKeys(prior),
     describe: describeRemainingKeys,
-    ignoresErrors: ({ prior }) => prior.ignore_removal_errors === true,
   },
   import: {
     format: "USER/KEY, such as alice/ssh-ed25519 AAAA…",

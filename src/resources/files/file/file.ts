@@ -103,7 +103,6 @@ export const fileKind = defineStep({
   removal: {
     checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path),
     describe: describeWholeFileRemoval,
-    keepsPackagedFile: true,
     weakens: ({ prior }) => describeLostConfiguration(prior.path, prior.content),
   },
   import: pathImport,

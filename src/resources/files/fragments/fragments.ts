@@ -113,7 +113,6 @@ export const fragmentsKind = defineStep({
   },
   apply: ({ desired, facts, prior }) => writeAssembled(desired, facts, prior),
   delete: ({ prior, facts }) => removeText(facts, toWriteOptions(prior)),
-  removal: { keepsPackagedFile: true },
   import: pathImport,
   delivery: {
     getHashes: ({ settings, facts }) => ({

@@ -102,7 +102,7 @@ export const downloadKind = defineStep({
   },
   apply: applyDownload,
   delete: deleteWholeFile,
-  removal: { describe: describeWholeFileRemoval, keepsPackagedFile: true },
+  removal: { describe: describeWholeFileRemoval },
   import: pathImport,
   delivery: {
     // Without a SHA-256 checksum, the hash is only known after the download.
