@@ -22,7 +22,7 @@ import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "./p
 import { findSession, type ProviderContext } from "./provider-context.ts";
 import { expectCheck } from "./read/query-ansible.ts";
 import { decodePlanned, extractRemovedPrivateData, updatePrivate } from "./stored/planned-private-data.ts";
-import type { PrivateData } from "./stored/private-data.ts";
+import type { AbandonReason } from "./stored/private-data.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export function planOnCurrentHost(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
@@ -164,11 +164,7 @@ export async function applyOnCurrentHost(
 }
 
 /** Records in the private data that the stored object must be left alone when its instance is destroyed. */
-function abandon(
-  { kinds }: ProviderContext,
-  request: PlanRequest,
-  abandoned: NonNullable<PrivateData["abandoned"]>,
-): PlanRequest {
+function abandon({ kinds }: ProviderContext, request: PlanRequest, removalCause: AbandonReason): PlanRequest {
   const { schema } = kinds.get(request.type)!;
-  return { ...request, priorPrivate: updatePrivate(schema, request.priorPrivate, { abandoned }) };
+  return { ...request, priorPrivate: updatePrivate(schema, request.priorPrivate, { removalCause }) };
 }

@@ -38,8 +38,7 @@ const privateData: Required<PrivateData> = {
   machine: { id: "", hostKey: "" },
   loginFiles: "",
   unread: true,
-  abandoned: "host_gone",
-  keepsAccess: true,
+  removalCause: "host_gone",
   kept: [[]],
   readAt: "",
   secrets: new Map([["", ""]]),
@@ -61,7 +60,10 @@ export function describeInterfaces(): Interfaces {
     stateVersion: file.version,
     stored: sortUnique([
       ...[...resources].flatMap(([type, schema]) => describeBlock(type, schema)),
-      ...Object.keys(privateToJson(file, privateData)).map((name) => `private.${name}`),
+      // The cause of a removal has two stored forms.
+      ...[privateData, { ...privateData, removalCause: "released" as const }]
+        .flatMap((data) => Object.keys(privateToJson(file, data)))
+        .map((name) => `private.${name}`),
     ]),
     other: sortUnique([
       ...describeBlock("provider", provider),

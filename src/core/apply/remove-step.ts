@@ -34,7 +34,7 @@ import { findSession, getSession, type ProviderContext } from "../provider-conte
 import { discardOrphanedFiles } from "../restore/index.ts";
 import { removeInBatch } from "../step-batch/remove-in-batch.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
-import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { asReleased, decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
@@ -56,7 +56,7 @@ export async function removeStep(
       await handOverKeptKeys(context, kind, request, { ...planned, kept: [ownObject] });
     return { ...deletedResponse(request), kept: true };
   }
-  const data = request.keepsAccess ? { ...planned, keepsAccess: true } : planned;
+  const data = request.keepsAccess ? asReleased(planned) : planned;
   const response = withoutIgnoredErrors(
     context,
     kind,

@@ -19,7 +19,7 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { toDiagnostic } from "../provider-context.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
-import { createdObject, encodePrivate } from "../stored/private-data.ts";
+import { asReleased, createdObject, encodePrivate } from "../stored/private-data.ts";
 import { failureResponse, prependDiagnostics } from "./apply-response.ts";
 import { mayHaveConverged, readAfterApply } from "./converge.ts";
 import type { DecodedStep } from "./decoded-step.ts";
@@ -91,7 +91,7 @@ async function inspectObject(work: DecodedStep, step: FailedStep, error: unknown
     const hasEffect = mayStillBeRunning(error) || (await mayHaveConverged(work, found));
     return { ...step, hasEffect };
   }
-  const removal = decideStoredRemoval(kind, work.desired, { ...buildPrivateData(work), keepsAccess: true });
+  const removal = decideStoredRemoval(kind, work.desired, asReleased(buildPrivateData(work)));
   // A tree exists as soon as the step has created its directory, even if the upload wrote no file.
   const hasCreatedPath = kind.occupies.reach === "paths" && isStarted(work) && work.found.state === "absent";
   return {

@@ -16,7 +16,7 @@ import type { StepScope } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findChangeRecords, isKnownRecord, listRecordKeys } from "../read/unsaved-changes.ts";
 import type { KnownChangeRecords } from "../stored/known-change-records.ts";
-import type { PrivateData } from "../stored/private-data.ts";
+import { isAbandoned, type PrivateData } from "../stored/private-data.ts";
 
 interface RecordedStep extends StepScope {
   readonly request: ApplyRequest;
@@ -98,11 +98,9 @@ export class ChangeRecord {
 }
 
 /** Returns the script that deletes the records of a removed instance, or undefined if its host has none or is out of reach. */
-export function buildRecordDeletion(
-  prior: Value,
-  { changeRecords: known, abandoned, unread }: PrivateData,
-): Script | undefined {
+export function buildRecordDeletion(prior: Value, data: PrivateData): Script | undefined {
+  const { changeRecords: known, unread } = data;
   if (known === undefined || known.names.length === 0) return undefined;
-  if (abandoned !== undefined || unread) return undefined;
+  if (isAbandoned(data) || unread) return undefined;
   return deleteChangeRecords(listAllKeys(prior, known));
 }

@@ -30,7 +30,7 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
     return planResource(context, { ...request, priorPrivate: updated });
   }
   const stored = plainObject(prior);
-  const data = { ...decodePrivate(kind.schema, priorPrivate), keepsAccess: false, kept: [] };
+  const data = { ...decodePrivate(kind.schema, priorPrivate), removalCause: undefined, kept: [] };
   const revokes = decideStoredRemoval(kind, stored, data).outcome === "revoke";
   const isStandalone = context.engine === "standalone";
   const isOpen = revokes && !request.keepsAccess && (isStandalone || request.keepsAccess === undefined);
@@ -38,7 +38,10 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
   const keepsAccess = request.keepsAccess ?? inferKeepsAccess(context, request);
   const response = await planResource(context, {
     ...request,
-    priorPrivate: updatePrivate(kind.schema, priorPrivate, { keepsAccess: keepsAccess === true, kept }),
+    priorPrivate: updatePrivate(kind.schema, priorPrivate, {
+      removalCause: keepsAccess ? "released" : undefined,
+      kept,
+    }),
   });
   if (keepsAccess !== undefined || !revokesExistingAccess(response.decision)) return response;
   // During an apply, the engine only plans the removal of objects that it has replaced.

@@ -22,7 +22,7 @@ import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Change } from "../review/change.ts";
-import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, isAbandoned, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** The part of a change that also exists in a displayed plan, where its values may have sensitivity marks. */
@@ -88,10 +88,10 @@ export function getRemovalEvidence(
   };
 }
 
-function getCause({ abandoned, keepsAccess }: PrivateData, next: Value | undefined): RemovalCause {
-  if (abandoned !== undefined) return abandoned;
-  if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "live_condition";
-  return keepsAccess ? "released" : "undeclared";
+function getCause(data: PrivateData, next: Value | undefined): RemovalCause {
+  const isLive = next !== undefined && isKeptByLiveCondition(getFields(next));
+  if (isLive && !isAbandoned(data)) return "live_condition";
+  return data.removalCause ?? "undeclared";
 }
 
 function classifyCreatedKeys(

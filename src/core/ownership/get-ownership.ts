@@ -69,7 +69,7 @@ function buildOwnership(
   );
   return {
     created: data.created,
-    keepsAccess: data.keepsAccess,
+    keepsAccess: data.removalCause === "released",
     get kept() {
       return getKept();
     },
@@ -106,8 +106,8 @@ export function isWrittenByAnother(scope: StepScope, prior: Value): boolean {
 }
 
 /** Returns the ownership that a forecast assumes, because it cannot know yet what the rest of the plan keeps. */
-export const getStoredOwnership = ({ created, kept = [], keepsAccess }: PrivateData): Ownership => ({
+export const getStoredOwnership = ({ created, kept = [], removalCause }: PrivateData): Ownership => ({
   created,
   kept,
-  keepsAccess,
+  keepsAccess: removalCause === "released",
 });

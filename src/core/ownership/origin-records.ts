@@ -19,7 +19,7 @@ import { getHousekeepingWriter } from "../change/change-host.ts";
 import { settle } from "../concurrency.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
-import type { PrivateData } from "../stored/private-data.ts";
+import { isAbandoned, type PrivateData } from "../stored/private-data.ts";
 import { listPathsAndParents } from "./created-directories.ts";
 import { findTwins } from "./get-ownership.ts";
 import { getOwnerRevision, type Owner } from "./host-owners.ts";
@@ -56,9 +56,10 @@ export async function handOverKeptKeys(
   context: ProviderContext,
   kind: StepKind,
   { prior, login }: ApplyRequest,
-  { created, kept = [], unread, abandoned }: PrivateData,
+  data: PrivateData,
 ): Promise<void> {
-  if (kept.length === 0 || unread || abandoned) return;
+  const { created, kept = [], unread } = data;
+  if (kept.length === 0 || unread || isAbandoned(data)) return;
   const session = findSession(context, login ?? getSshBlock(prior));
   if (session === undefined) return;
   const scope = { context, session, kind };

@@ -108,7 +108,7 @@ const toPlanInput = (
   hidden: data.hidden,
   imported: data.imported === true,
   elsewhere: !isNull(prior) && (isMissing || mayBeElsewhere(prior, config, data)),
-  hasNewHostId: data.abandoned === "host_replaced",
+  hasNewHostId: data.removalCause === "host_replaced",
   dependencies,
   sensitive: sensitivePaths,
   writeOnlyEdits: edits,

@@ -34,7 +34,7 @@ import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { attributeToRestore } from "../restore/index.ts";
-import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { asReleased, decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { describeKeptAccess, describeRemoval } from "./describe-removal.ts";
@@ -83,7 +83,7 @@ export async function checkRemoval(
     // Without a refresh, no other query identifies the machine for `Decision.machine`.
     void context.machines.getId(session);
     // A live condition (L3) keeps the access that the kind would revoke.
-    const actual = isKept && evidence.declaresAccess ? { ...data, keepsAccess: true } : data;
+    const actual = isKept && evidence.declaresAccess ? asReleased(data) : data;
     const leavesAccess = mayLeaveAccess
       ? await describeKeptAccess(context, kind, session, stored, actual)
       : [];

@@ -24,6 +24,9 @@ import type { MachineId } from "./machine-id.ts";
 
 const abandonReasons = ["host_gone", "host_removed", "host_replaced", "module_kept"] as const;
 
+/** A cause for which a removal must not connect to its host. */
+export type AbandonReason = (typeof abandonReasons)[number];
+
 /**
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were
  * last applied.
@@ -41,10 +44,8 @@ export interface PrivateData extends HiddenDrift {
   readonly loginFiles?: string | undefined;
   /** Whether the last refresh failed with the stored login. A plan then reads the object with a changed login. */
   readonly unread?: boolean;
-  /** The reason why the planned destroy must not connect to the host. It is only set between a plan and its apply. */
-  readonly abandoned?: (typeof abandonReasons)[number];
-  /** See `Ownership.keepsAccess`. It is only set between a plan and its apply. */
-  readonly keepsAccess?: boolean;
+  /** The cause of a planned removal, unless the step is simply no longer declared. It is only set between a plan and its apply. */
+  readonly removalCause?: AbandonReason | "released" | undefined;
   /** See `ApplyRequest.kept`, which plain OpenTofu and Terraform cannot send. It is only set between a plan and its apply. */
   readonly kept?: readonly Key[];
   /**
@@ -87,6 +88,16 @@ export const noPrivateData: PrivateData = {
 /** Checks whether Conn3x is known to have created the object of an instance. */
 export const createdObject = ({ created }: PrivateData): boolean => includesKey(created, ownObject);
 
+/** Checks whether the planned removal of an instance leaves its host alone. */
+export const isAbandoned = ({ removalCause }: PrivateData): boolean =>
+  removalCause !== undefined && removalCause !== "released";
+
+/** Returns the private data for a removal that ends no access. A cause that leaves the host alone takes precedence. */
+export const asReleased = (data: PrivateData): PrivateData => ({
+  ...data,
+  removalCause: data.removalCause ?? "released",
+});
+
 /** Encodes private data for the state. The result is shared between instances, so callers must not modify it. */
 export const encodePrivate = (schema: ResourceSchema, data: PrivateData): Uint8Array =>
   encodePrivateField(privateToJson(schema, data));
@@ -102,8 +113,8 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.machine?.hostKey !== undefined) json.host_key = data.machine.hostKey;
   if (data.loginFiles !== undefined) json.login_files = data.loginFiles;
   if (data.unread === true) json.unread = true;
-  if (data.abandoned !== undefined) json.abandoned = data.abandoned;
-  if (data.keepsAccess === true) json.keeps_access = true;
+  if (data.removalCause === "released") json.keeps_access = true;
+  if (isAbandoned(data)) json.abandoned = data.removalCause!;
   if (data.kept?.length) json.kept = data.kept;
   if (data.readAt !== undefined) json.read_at = data.readAt;
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
@@ -176,17 +187,17 @@ const isStoredKey = (json: Json): json is string[] =>
 function decodeHostFields(json: JsonObject): Partial<PrivateData> {
   const { machine: id, host_key: hostKey, login_files: loginFiles, unread, abandoned } = json;
   const abandonReason = abandonReasons.find((reason) => reason === abandoned);
+  const removalCause = abandonReason ?? (json.keeps_access === true ? "released" : undefined);
   const machine = { ...(typeof id === "string" && { id }), ...(typeof hostKey === "string" && { hostKey }) };
   return {
     ...(Object.keys(machine).length > 0 && { machine }),
     ...(typeof loginFiles === "string" && { loginFiles }),
     ...(unread === true && { unread }),
     ...(Array.isArray(json.kept) && { kept: json.kept.filter(isStoredKey) }),
-    ...(json.keeps_access === true && { keepsAccess: true }),
     ...(json.change_records !== undefined && {
       changeRecords: knownChangeRecordsFromJson(json.change_records),
     }),
-    ...(abandonReason !== undefined && { abandoned: abandonReason }),
+    ...(removalCause !== undefined && { removalCause }),
   };
 }
 

@@ -18,7 +18,7 @@ export function withRefreshedFields(
     unread: _unread,
     isMissing: _isMissing,
     hidden: _hidden,
-    keepsAccess: _keepsAccess,
+    removalCause: _removalCause,
     kept: _kept,
     ...data
   }: PrivateData,
