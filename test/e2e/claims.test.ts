@@ -124,7 +124,7 @@ describeLab("steps that manage the same object", () => {
     expect(await snapshot()).toBe(before);
   });
 
-  test("converges if two steps append different groups to one user", async () => {
+  test("converges if two steps append different groups to one user, and revokes each with its step", async () => {
     const append = (group: string): Step => [
       "user",
       `name = "appended"; groups = ["${group}"]; append = true`,
@@ -133,6 +133,8 @@ describeLab("steps that manage the same object", () => {
     await run(steps, "apply -auto-approve");
     await run(steps, "plan -detailed-exitcode");
     expect((await must("id -Gn appended")).trim()).toBe("appended adm staff");
+    await run({ second: steps.second }, "apply -auto-approve");
+    expect((await must("id -Gn appended")).trim()).toBe("appended staff");
     await must("userdel -r appended");
   });
 

@@ -156,7 +156,7 @@ export const onRemove = oneOf(["delete", "keep"], {
   optional: true,
   hostEffect: false,
   description:
-    "The action on the host when the step is removed: `delete` or `keep`. By default, an object that Conn3x created is deleted, and an object that already existed is kept.",
+    "The action on the host when the step is removed: `delete` or `keep`. By default, an object that Conn3x created is deleted, and an object that already existed is kept. Access that the step declared, such as a key, is revoked in both cases.",
 });
 
 /**
