@@ -4,6 +4,7 @@ import { setMaxListeners } from "node:events";
 import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.ts";
 import { DisplayableError } from "../diagnostics/internal-error.ts";
 import { getSshBlock, providerBlock } from "../host/login/index.ts";
+import type { CopyReport } from "../host/shell/copies/copy-reports.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
 import { toConfigRequest } from "../resources/framework/hook-requests.ts";
@@ -27,6 +28,8 @@ import { createCachedResults } from "./caching/cached-results.ts";
 import { validateOnce } from "./caching/cached-validation.ts";
 import { createWriteGate } from "./change/write-gate.ts";
 import { createKeyedMutex } from "./concurrency.ts";
+import { addCopyReports } from "./copies/copy-diagnostics.ts";
+import { checkCopyLimits } from "./copies/copy-settings.ts";
 import { applyOnCurrentHost, planOnCurrentHost } from "./current-host.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { hasDeferredStart } from "./handlers/deferred-start.ts";
@@ -171,17 +174,24 @@ export function createProvider({
     // Write-only values appear only in the configuration.
     const inputs = [[isNull(planned) ? prior : planned, sensitivePaths], [config]] as const;
     const masks = maskRequest(secrets, getKind(type).schema, inputs);
+    const copyReports: CopyReport[] = [];
     const finish = (response: ApplyResponse): ApplyResponse => {
       // The step may have changed a source directory that a later step only plans during the apply.
       context.localTrees.clear();
-      const advised = withBecomeAdvice(context.configured.now, request, response);
+      const advised = withBecomeAdvice(
+        context.configured.now,
+        request,
+        addCopyReports(context, copyReports, response),
+      );
       const diagnostics = advised.diagnostics.map(withoutFailureCause);
       return masks.response({ ...advised, diagnostics }, [response.state]);
     };
-    return {
-      prepared: onProgress ? { ...request, onProgress: masks.progress(onProgress) } : request,
-      finish,
+    const prepared: ApplyRequest = {
+      ...request,
+      ...(onProgress && { onProgress: masks.progress(onProgress) }),
+      onCopyReport: (report) => void copyReports.push(report),
     };
+    return { prepared, finish };
   };
   const applyAlone = (request: ApplyRequest) =>
     applyWithRetries(
@@ -206,7 +216,10 @@ export function createProvider({
       maskText: (text) => secrets.createOutputMask([], text)?.(text, false) ?? mask,
     },
     validateProviderConfig: (config) =>
-      validate(providerBlock, config, validateBlock(providerBlock, config, [])),
+      validate(providerBlock, config, [
+        ...validateBlock(providerBlock, config, []),
+        ...checkCopyLimits(config),
+      ]),
     configure(config, onMissingSecret) {
       secrets.register(providerBlock, config);
       const circuitSecrets = getFields(config)?.get("circuit_secrets") ?? nullValue(config.type);
@@ -218,7 +231,7 @@ export function createProvider({
       context.walk = new EngineWalk(getApplyPhase);
       context.localTrees.clear();
       context.ansibleScans.clear();
-      return checkProviderEnvironment(process.env);
+      return [...checkProviderEnvironment(process.env), ...checkCopyLimits(config)];
     },
     validateResourceConfig(type, config) {
       const kind = getKind(type);

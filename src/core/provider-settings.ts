@@ -8,10 +8,12 @@ import {
   indexLoginFiles,
   type LoginFiles,
 } from "../host/login/index.ts";
+import type { CopyLimits } from "../host/shell/copies/copy-request.ts";
 import type { ReadOnlySession } from "../host/ssh/index.ts";
 import { getFields } from "../values/nested-values.ts";
 import { toPlain } from "../values/plain-data.ts";
 import type { Value } from "../values/value.ts";
+import { readCopyLimits } from "./copies/copy-settings.ts";
 import { indexCredentials, type ProviderCredentials } from "./credentials/provider-credentials.ts";
 import type { ProviderSshSettings } from "./hosts/resolve-ssh-settings.ts";
 
@@ -31,6 +33,8 @@ export interface ProviderSettings extends ProviderSshSettings {
   readonly writeOnlyForms: readonly string[];
   /** Whether an object that the refresh cannot read is an error instead of a warning. */
   readonly isRefreshStrict: boolean;
+  /** The limits for the copies on hosts, or undefined if `keep_copies` is false. */
+  readonly copyLimits: CopyLimits | undefined;
   /** The session for each `ssh` block. It is cached because a run uses each block several times. */
   readonly sessions: WeakMap<Value, ReadOnlySession>;
 }
@@ -62,6 +66,7 @@ export function readProviderSettings(
     maintenanceActions: new Set(listStrings(fields?.get("maintenance_actions"))),
     writeOnlyForms: listStrings(fields?.get("circuit_write_only")),
     isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
+    copyLimits: readCopyLimits(config),
     sessions: new WeakMap(),
   };
 }

@@ -6,6 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { CopyReport } from "../host/shell/copies/copy-reports.ts";
 import type { Freeze } from "../host/shell/freeze-file.ts";
 import type { ReadOnlySession, UploadProgress } from "../host/ssh/index.ts";
 import type { Claim } from "../model/claim.ts";
@@ -16,9 +17,9 @@ import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
 import type { DriftMode } from "../revision/drift-policy.ts";
 import type { IdleReason } from "../revision/forecast.ts";
 import type { Decision, DependencyChange } from "../revision/plan-decision.ts";
+import type { FileCopy } from "../values/file-copy.ts";
 import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
-import type { FileCopy } from "../values/file-copy.ts";
 import type { ReportEntry } from "../values/report-entry.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { StepIdentity } from "../values/step-name.ts";
@@ -326,6 +327,8 @@ export interface ApplyRequest {
    * called for a sensitive step.
    */
   readonly onProgress?: (progress: StepProgress) => void;
+  /** Receives the result of each attempt to copy a file. The provider sets it, and adds the results to the response. */
+  readonly onCopyReport?: (report: CopyReport) => void;
   /**
    * The private state from the plan. With OpenTofu or Terraform, it comes from the re-plan that they run during the
    * apply.

@@ -21,6 +21,7 @@ import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import { assertAdoptable, assertPlannedRecipient, plansAdoption } from "../adoption/verify-adopted-object.ts";
+import { requestCopies } from "../copies/request-copies.ts";
 import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
 import { refuseExposure } from "../exposure/file-exposure.ts";
 import { readStepExposure } from "../exposure/plan-exposure.ts";
@@ -82,6 +83,7 @@ async function convergeOnce(work: DecodedStep, before: ReadResult<unknown>): Pro
     // The command that the step has waited for may have made the change, and has not notified the handlers.
     return hasWaited ? { ...result, idle: undefined } : result;
   }
+  requestCopies(work, { desired, found, operations });
   const { responses, after } = await performAndRead(
     work,
     desired,

@@ -17,6 +17,7 @@ import { decideRemoval } from "../../revision/decide-removal.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { changeHost } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
+import { requestCopies } from "../copies/request-copies.ts";
 import { isGuardedObject, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import { makesLastingChanges } from "../guards/kind-safeguards.ts";
@@ -129,6 +130,7 @@ export async function buildRemovalOperations(
     removals: getPlannedRemovals(scope, decodePlanned(request.plannedPrivate)),
     ownership: getRemovalOwnership(scope, { ...request, data: owned, facts: getFacts(found) }),
   });
+  requestCopies(scope, { desired: scope.prior, found, operations: removal });
   return hasDirectories(data) ? removal.map(withStableWorkKey) : removal;
 }
 

@@ -2,6 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
+import { lines, type Script } from "../../host/shell/script.ts";
 import {
   PipelineAbortedError,
   type ReadOnlySession,
@@ -16,6 +17,7 @@ import type {
   ScriptOperation,
 } from "../../resources/framework/operation.ts";
 import { unwrapSettled } from "../concurrency.ts";
+import { type PendingCopies, withPendingCopy } from "../copies/pending-copies.ts";
 import { applyWithRollback } from "../guards/apply-with-rollback.ts";
 import { renewLogins } from "../guards/reconnect-after-user-change.ts";
 import {
@@ -51,6 +53,8 @@ export interface OperationRunState extends OperationProgress {
   readonly onOutput?: ((tail: string) => void) | undefined;
   /** Receives the progress of the step's uploads, at most once per second. */
   readonly onUpload?: UploadListener | undefined;
+  /** The copies that the operations must make before they destroy a file. */
+  pendingCopies?: PendingCopies | undefined;
 }
 
 /** The text that replaces sensitive output in messages. */
@@ -163,14 +167,18 @@ async function performOne(
   progress: OperationRunState,
   queueing: OperationPipelineOptions,
 ): Promise<CommandResponse | undefined> {
-  const { stopping, hidesOutput = false, instance } = progress;
+  const { stopping, hidesOutput = false, pendingCopies } = progress;
   switch (operation.do) {
     case "put":
-      await putFile(session, operation, hidesOutput, queueing);
+      await withPendingCopy(session, pendingCopies, operation, (prelude) =>
+        putFile(session, operation, hidesOutput, { ...queueing, prelude }),
+      );
       return undefined;
     case "script": {
       const running = withOutputSampling(operation, progress, (onOutput) =>
-        runScript(session, operation, hidesOutput, queueing, onOutput),
+        withPendingCopy(session, pendingCopies, operation, (prelude) =>
+          runScript(session, operation, hidesOutput, { ...queueing, prelude }, onOutput),
+        ),
       );
       const [outcome] = await Promise.allSettled([running]);
       const wasSkipped = outcome.status === "rejected" && outcome.reason instanceof PipelineAbortedError;
@@ -181,7 +189,9 @@ async function performOne(
     case "command":
       progress.beganCommand = true;
       return withOutputSampling(operation, progress, (onOutput) =>
-        runCommand(session, operation, hidesOutput, instance, onOutput),
+        withPendingCopy(session, pendingCopies, operation, (prelude) =>
+          runCommand(session, operation, progress, prelude, onOutput),
+        ),
       ).then((response) => reportScriptWarnings(session, operation, progress, response));
     case "ansible":
       throw new RangeError("Ansible must be the only operation of a step");
@@ -190,7 +200,9 @@ async function performOne(
       return waitFor(session.reader, operation, { hidesOutput, ...(stopping && { stopping }) });
     case "trial":
       await applyWithRollback(session, operation, progress.note, (script) =>
-        runScript(session, script, hidesOutput, {}),
+        withPendingCopy(session, pendingCopies, script, (prelude) =>
+          runScript(session, script, hidesOutput, { prelude }),
+        ),
       );
       return undefined;
     case "renew_logins":
@@ -234,16 +246,24 @@ async function runScript(
   session: HostWriter,
   operation: ScriptOperation,
   hidesOutput: boolean,
-  { link, onUpload }: OperationPipelineOptions,
+  { link, onUpload, prelude }: OperationPipelineOptions,
   onOutput?: RunCommandRequest["onOutput"],
 ): Promise<CommandResponse> {
-  const { script, purpose, advice, endsConnection } = operation;
+  const { purpose, advice, endsConnection } = operation;
+  const script = prelude === undefined ? operation.script : lines([prelude, operation.script]);
   const request = toRunRequest(operation);
   try {
     const written = logOptions(hidesOutput, purpose);
     const response = await (request === undefined
       ? session.mutate(script, written, link)
-      : session.run({ ...request, written, link, onUpload, ...(onOutput && { onOutput }) }));
+      : session.run({
+          ...request,
+          script: script.text,
+          written,
+          link,
+          onUpload,
+          ...(onOutput && { onOutput }),
+        }));
     if (response.status !== 0) {
       throw operationFailure(
         session,
@@ -263,14 +283,15 @@ async function runScript(
 async function runCommand(
   session: HostWriter,
   operation: CommandOperation,
-  hidesOutput: boolean,
-  instance: string | undefined,
+  { hidesOutput = false, instance }: OperationRunState,
+  prelude: Script | undefined,
   onOutput: RunCommandRequest["onOutput"],
 ): Promise<CommandResponse> {
   const { purpose, subject, accept, shown } = operation;
   const written = { text: operation.written, output: shown, ...logOptions(hidesOutput, purpose) };
   const response = await session.run({
     ...toRunRequest(operation, instance)!,
+    script: (prelude?.text ?? "") + operation.script,
     written,
     truncatesOutput: operation.truncatesOutput,
     ...(onOutput && { onOutput }),

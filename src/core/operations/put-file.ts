@@ -1,5 +1,6 @@
 /** @module Runs the operations that write files on a host. */
 
+import type { Script } from "../../host/shell/script.ts";
 import {
   HostError,
   hiddenFromLog,
@@ -16,6 +17,8 @@ import { loadLocalContent } from "./load-upload-files.ts";
 export interface OperationPipelineOptions {
   readonly link?: RequestPipelinePosition | undefined;
   readonly onUpload?: UploadListener | undefined;
+  /** Shell code that must precede the operation's script. */
+  readonly prelude?: Script | undefined;
 }
 
 /**
@@ -24,14 +27,14 @@ export interface OperationPipelineOptions {
  */
 export async function putFile(
   session: Session,
-  { content, ...request }: PutOperation,
+  { content, oldContent: _, ...request }: PutOperation,
   hidesOutput: boolean,
-  { link, onUpload }: OperationPipelineOptions,
+  { link, onUpload, prelude }: OperationPipelineOptions,
 ): Promise<void> {
   const written = hidesOutput ? { written: hiddenFromLog } : {};
   try {
     const bytes = Buffer.isBuffer(content) ? content : await loadLocalContent(content);
-    await session.put({ ...request, ...written, ...(link && { link }), content: bytes, onUpload });
+    await session.put({ ...request, ...written, ...(link && { link }), content: bytes, onUpload, prelude });
   } catch (error) {
     if (hidesOutput && error instanceof HostError && error.code === "invalid")
       throw hideValidationOutput(error, request.path);

@@ -1,6 +1,8 @@
 /** @module Sends the operations that write many entries of a directory tree as one stream. */
+
 import { putTree, type Session } from "../../host/ssh/index.ts";
 import type { Operation, TreeUploadPart } from "../../resources/framework/operation.ts";
+import { getCopyKey, type PendingCopies } from "../copies/pending-copies.ts";
 import { logOptions } from "../hosts/query-host.ts";
 import { openArchiveContent } from "./load-upload-files.ts";
 import type { OperationProgress } from "./partial-failure.ts";
@@ -41,11 +43,17 @@ export function findTreeUpload(
 export async function uploadTree(
   session: Session,
   operations: readonly Operation[],
-  progress: OperationProgress & UploadReportingOptions,
+  progress: OperationProgress &
+    UploadReportingOptions & { readonly pendingCopies?: PendingCopies | undefined },
 ): Promise<readonly Operation[]> {
   const { destination } = getPart(operations[0])!;
   const buffer = Buffer.allocUnsafe(readBufferBytes);
-  const entries = operations.map((operation) => {
+  // Only the script for a single file can copy the old one.
+  const streamed = operations.filter(
+    (one) => one.do !== "put" || !progress.pendingCopies?.has(getCopyKey(one)),
+  );
+  if (streamed.length < minStreamedEntries) return operations;
+  const entries = streamed.map((operation) => {
     const { entry } = getPart(operation)!;
     return entry.type === "file" ? { ...entry, content: openArchiveContent(entry.content, buffer) } : entry;
   });
@@ -57,5 +65,5 @@ export async function uploadTree(
     onUpload: createUploadTracker(progress)(),
   });
   progress.done += placed.size;
-  return operations.filter((_, i) => !placed.has(entries[i]!.name));
+  return operations.filter((operation) => !placed.has(getPart(operation)!.entry.name));
 }

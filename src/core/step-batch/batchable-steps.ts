@@ -14,6 +14,7 @@ import { type DecodedStep, decodeStep } from "../apply/decoded-step.ts";
 import { hasMoved } from "../apply/moved-instance.ts";
 import { type StartedStep, startStep } from "../apply/started-step.ts";
 import type { HostChange } from "../change/host-change.ts";
+import { requestCopies } from "../copies/request-copies.ts";
 import { hasPendingRollback, isGuardedObject } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import type { GuardedChange, GuardedStep } from "../guards/find-guarded-change.ts";
@@ -167,6 +168,7 @@ async function decideMember(
   const fitted = await fitIntoBatch(work, decided.desired, decided.operations, earlier);
   if (fitted === undefined) return undefined;
   if (fitted.operations.length === 0 && found.state !== "present") return undefined;
+  requestCopies(work, decided);
   return { ...step, ...decided, ...fitted, work };
 }
 

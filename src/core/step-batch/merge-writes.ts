@@ -1,7 +1,9 @@
 /** @module Merges adjacent edits of the same file in a step batch, so that the file is written only once. */
+
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/adjacent-groups.ts";
 import { decideOperations } from "../apply/converge.ts";
+import { mergePendingCopies } from "../copies/pending-copies.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
@@ -62,5 +64,8 @@ async function mergeWrites(members: MergedFileWrite["members"]): Promise<MergedF
     members.slice(0, -1).map((member) => isPreserved(member).catch(() => false)),
   );
   if (preserved.includes(false)) return undefined;
+  first.work.progress.pendingCopies = mergePendingCopies(
+    members.map(({ work }) => work.progress.pendingCopies),
+  );
   return { members, operations: [{ ...getSinglePut(first)!, content: getSinglePut(last)!.content }] };
 }

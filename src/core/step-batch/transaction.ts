@@ -18,6 +18,7 @@ import type { OutcomeReporter } from "../apply/execute-steps.ts";
 import { changeHost } from "../change/change-host.ts";
 import type { ChangeProgress } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
+import { mergePendingCopies } from "../copies/pending-copies.ts";
 import { mergeGuardedChanges } from "../guards/find-guarded-change.ts";
 import { hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { protectChange } from "../guards/protect-change.ts";
@@ -121,6 +122,7 @@ export async function performMerged(
   const progress: ChangeProgress = {
     ...first.progress,
     hidesOutput: steps.some((step) => step.progress.hidesOutput),
+    pendingCopies: mergePendingCopies(steps.map((step) => step.progress.pendingCopies)),
     note(warning, cause?: Operation) {
       const owner = members.find((member) => cause && member.operations.includes(cause));
       (owner?.work ?? first).progress.note?.(warning);

@@ -349,6 +349,21 @@ export const providerBlock: BlockSchema = {
       description:
         "The addresses of hosts that no longer exist, each optionally followed by `:PORT`. If Conn3x cannot connect to such a host, destroying an instance only removes it from the state. The environment variable `CONN3X_FORGET_HOSTS` adds a comma-separated list of addresses.",
     }),
+    keep_copies: bool({
+      optional: true,
+      description:
+        "Whether a host keeps a private copy of a file before a step overwrites or deletes content that Conn3x did not write. Defaults to true.",
+    }),
+    copies_max_age: string({
+      optional: true,
+      description:
+        "The age after which a host deletes such a copy, for example `12h` or `90d`. Defaults to `30d`.",
+    }),
+    copies_max_size: string({
+      optional: true,
+      description:
+        "The total size of the copies that each user keeps on a host, for example `500M`. The oldest copies are deleted to make room, except those from adoptions. Defaults to `1G`.",
+    }),
     ignore_rollouts: bool({
       optional: true,
       description:

@@ -6,6 +6,7 @@
 import { hash, randomBytes } from "node:crypto";
 import { formatMode } from "../../values/file-mode.ts";
 import { capabilities } from "./capabilities.ts";
+import { keepCopy } from "./copies/keep-copy.ts";
 import copyAndHashLibrary from "./disk/copy-and-hash.sh";
 import { syncFile, trySyncFunction } from "./disk/sync-to-disk.ts";
 import { beginFileEdit, endEdit } from "./edit/edit-guard.ts";
@@ -171,6 +172,7 @@ if [ -z "$old" ]; then c3x_label f "$name" "$held"; ${inPlace ? raw("") : raw('e
 ${validate === undefined ? raw("") : raw("c3x_validate_in_place")}
 ${syncTemporary}
 ${original === undefined ? raw("") : beginFileEdit(path, original)}
+${keepCopy(raw('"$held"'), request.isSecret)}
 ${backup ? backUpOldFile(inPlace) : raw("")}
 ${inPlace ? overwriteOrRename(request, raw(renameTemporary)) : raw(renameTemporary)}
 ${original === undefined ? raw("") : endEdit}

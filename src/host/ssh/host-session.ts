@@ -3,6 +3,7 @@
  * user command or large upload runs on a separate SSH channel.
  */
 
+import { type CopyReport, collectCopyReports } from "../shell/copies/copy-reports.ts";
 import { createKnownHashExchange } from "../shell/large-file-hashes.ts";
 import { collectCreatedDirectories } from "../shell/walk/created-directory-reports.ts";
 import { needsDialogue } from "./auth/become-prompt.ts";
@@ -244,14 +245,18 @@ export function createHostSession(
   };
 
   const createdDirectories = new Set<string>();
+  const copyReports = new Map<string, CopyReport[]>();
   const withKnownHashes = createKnownHashExchange();
   const collectReports = (text: string, send: (text: string) => Promise<CommandResult>) =>
-    collectCreatedDirectories(text, createdDirectories, (marked) => withKnownHashes(marked, send));
+    collectCopyReports(text, copyReports, () =>
+      collectCreatedDirectories(text, createdDirectories, (marked) => withKnownHashes(marked, send)),
+    );
 
   const session: HostSession = {
     login,
     counters,
     createdDirectories,
+    copyReports,
     access: link.access,
     logWithNextChange: logLines.add,
     runBeforeNextChange: ({ text }) => void preludes.push(`${toEvalCommand(text)}; `),
@@ -290,7 +295,8 @@ export function createHostSession(
         reservation
           ? runReserved(reservation, { ...request, script })
           : runOnOwnChannel({ ...request, script }, environment);
-      return request.isBuiltIn ? collectReports(request.script, send) : send(request.script);
+      if (request.isBuiltIn) return collectReports(request.script, send);
+      return collectCopyReports(request.script, copyReports, () => send(request.script));
     },
     async findOrphanedCommand(requests) {
       assertOpen();

@@ -1,6 +1,7 @@
 /** @module Defines the interface through which all other layers access hosts, independently of the transport. */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
+import type { CopyReport } from "../shell/copies/copy-reports.ts";
 import type { PutFileRequest } from "../shell/put-file-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { PassphraseProvider } from "./auth/passphrase-provider.ts";
@@ -134,6 +135,8 @@ export interface StreamedContent {
 /** A request to write a whole file atomically. */
 export interface FileUploadRequest extends PutFileRequest, Pick<RunCommandRequest, "spare"> {
   readonly content: Buffer | StreamedContent;
+  /** Shell code that precedes the script which writes the file. */
+  readonly prelude?: Script | undefined;
   /**
    * Set to send this write without waiting for earlier changes to finish. The host skips it if an earlier change in the
    * sequence fails. Only supported for small files without a validation command.
@@ -252,6 +255,8 @@ export interface Session {
    * recorded. It is absent if the session does not run scripts on a real host.
    */
   readonly createdDirectories?: Set<string>;
+  /** The reports of the scripts that begin with `buildCopyPrelude`, by token. The caller deletes its entry. */
+  readonly copyReports?: Map<string, CopyReport[]>;
   /** The numbers of requests and SSH channels used, for benchmarks and verbose (`-v`) output. */
   readonly counters: SessionCounters;
 }

@@ -61,6 +61,8 @@ export interface PutOperation extends PutFileRequest {
    * batch. Defaults to false.
    */
   readonly isNew?: boolean;
+  /** The content that `original` is the hash of. It shows whether the edit loses anything, and is not sent to the host. */
+  readonly oldContent?: Buffer | undefined;
   /** See {@link TreeUploadPart}. */
   readonly treePart?: TreeUploadPart;
 }
@@ -157,6 +159,8 @@ export interface CommandOperation {
   readonly do: "command";
   readonly script: string;
   readonly stdin?: Buffer;
+  /** The content that a built-in command replaces with `stdin`. See {@link PutOperation.oldContent}. */
+  readonly oldContent?: Buffer | undefined;
   /** The timeout in seconds. Defaults to `command_timeout` from the SSH settings. */
   readonly timeout?: number;
   /** See {@link ScriptOperation.fallbackTimeout}. */

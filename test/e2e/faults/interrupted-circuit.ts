@@ -85,8 +85,8 @@ export async function snapshotHost(host: LabHost): Promise<HostSnapshot> {
   return { config, served, notes: found, invocation: invocation.trim() };
 }
 
-/** Lists the temporary files that Conn3x has left on the host. Change records stay until their steps are removed. */
+/** Lists the temporary files that Conn3x has left on the host. Change records stay until their steps are removed, and copies until they expire. */
 export const findLeftoverFiles = (host: LabHost): Promise<string> =>
   host.must(
-    "find / /tmp /run /dev/shm -xdev -name '*conn3x*' -newer /etc/hostname -not -path '/proc/*' -not -path '/srv/lab-apt/*' -not -path '/var/log/*' -not -path /var/lib/conn3x-changes 2>/dev/null || true",
+    "find / /tmp /run /dev/shm -xdev -name '*conn3x*' -newer /etc/hostname -not -path '/proc/*' -not -path '/srv/lab-apt/*' -not -path '/var/log/*' -not -path /var/lib/conn3x-changes -not -path /var/lib/conn3x-copies 2>/dev/null || true",
   );

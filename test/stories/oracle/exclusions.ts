@@ -4,6 +4,7 @@
 export const exclusions: Readonly<Record<string, string>> = {
   "/var/log|/var/lib/(systemd|sudo)": "Logins and services write logs and time stamps.",
   "/var/(lib|tmp)/conn3x-changes.*": "External engines record each change on the host (rule C19).",
+  "/var/(lib|tmp)/conn3x-copies.*": "Hosts keep copies of content that Conn3x did not write (rule P9).",
   "/var/cache|/root/\\.cache|/etc/ld\\.so\\.cache|.*/__pycache__": "Caches are rebuilt on demand.",
   "/(tmp|run|proc|sys|dev)|/var/tmp/systemd-private-.*":
     "These are mount points and the private directories of services.",

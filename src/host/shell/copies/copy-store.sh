@@ -5,13 +5,17 @@
 # Sets $c3x_private_dirs to the effective user's stores. The one for root may not exist yet. No path contains a space.
 c3x_find_copy_stores() { c3x_find_private_dirs copies; }
 
+# c3x_is_private_cwd
+# Succeeds if the working directory belongs to the effective user, and no other user has access to it.
+c3x_is_private_cwd() { [ -O . ] && [ -n "$(find . -prune \( -perm 700 -o -perm 2700 \))" ]; }
+
 # c3x_enter_copy FILE
 # Changes into the directory that holds the content of the copy FILE, which is STORE/ID. The content is then ./ID.
 # Another user may be able to replace a directory outside the store, so it fails unless that directory is still private.
 c3x_enter_copy() {
-  [ -L "$1" ] || { cd -P -- "${1%/*}"; return; }
+  [ -L "$1" ] || { cd -P -- "${1%/*}" || return; return 0; }
   c3x_copy_target=$(readlink "$1") && cd -P -- "${c3x_copy_target%/*}" 2>/dev/null || return
-  [ -O . ] && [ "$(stat -c '%A' .)" = drwx------ ]
+  c3x_is_private_cwd
 }
 
 # c3x_print_copy FILE

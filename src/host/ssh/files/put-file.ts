@@ -55,11 +55,12 @@ function checkPath({ host }: SshLoginSettings, { path }: FileUploadRequest): voi
 export function createPutJob(login: SshLoginSettings, request: FileUploadRequest): FileUploadScript {
   checkPath(login, request);
   const { content } = request;
+  const prelude = request.prelude?.text ?? "";
   if (Buffer.isBuffer(content) && canSendInline(content))
-    return { script: putScript(request, inlineSource(content), processNonce).text };
+    return { script: prelude + putScript(request, inlineSource(content), processNonce).text };
   const size = Buffer.isBuffer(content) ? content.length : content.size;
   return {
-    script: putScript(request, undefined, processNonce).text,
+    script: prelude + putScript(request, undefined, processNonce).text,
     ...(request.validate === undefined ? { afterInput: getWriteTimeout(size) } : {}),
     ...(Buffer.isBuffer(content)
       ? { stdin: content, stdinSize: content.length }

@@ -6,6 +6,7 @@
 import {
   cloneFile,
   hasSelinuxFunction,
+  keepCopyAt,
   lines,
   raw,
   type Script,
@@ -48,6 +49,7 @@ export function buildUnconfirmedChange(
     ports: getListeningPorts(after),
     change: lines([
       functions,
+      keepCopyAt(file),
       script`${write(file, after.get(file))} || exit`,
       ...ifAddingInclude(
         script`printf '%s\n' ${includeLine} | c3x_replace ${mainFile} cat - ${mainFile} || exit`,

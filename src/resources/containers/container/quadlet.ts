@@ -5,6 +5,7 @@
 
 import {
   type Desired,
+  keepCopyAt,
   type ModifyRequest,
   type Operation,
   planRenderedText,
@@ -123,5 +124,6 @@ systemctl daemon-reload`;
 export const removeQuadlet = (name: string): Operation =>
   engineOperation(
     "remove the quadlet",
-    script`rm -f ${Object.values(quadletPaths(name))} && ${stopQuadlet(name)}`,
+    script`${keepCopyAt(quadletPaths(name).unit)}
+rm -f ${Object.values(quadletPaths(name))} && ${stopQuadlet(name)}`,
   );

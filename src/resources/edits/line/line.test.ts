@@ -192,6 +192,7 @@ describe("operate", () => {
         content: Buffer.from("a\nb\n"),
         // The output of `echo a | sha256sum`.
         original: "87428fc522803d31065e7bce3cf03fe475096631e5e07bbd7a0fde60c4cf25c7",
+        oldContent: Buffer.from("a\n"),
         follow: true,
         validate: "sshd -tf %s",
         sources: ["/etc/conf"],
@@ -276,6 +277,7 @@ test("removes only the exact line that the step wrote", () => {
       content: Buffer.from("x=0\n"),
       follow: false,
       original: expect.any(String),
+      oldContent: Buffer.from("x=0\nx=1\n"),
     },
   ]);
   expect(buildDeleteOperations(lineKind, { prior, found: file("x=2\n") })).toEqual([]);

@@ -184,5 +184,5 @@ function deleteEntry(path: string, { kind }: LinkFacts): Operation {
       ...operation,
       script: lines([enterParentDirectory(path, false), raw('rmdir -- "./$c3x_name"')]),
     };
-  return { ...operation, script: removeFileAt(path, { follow: false }) };
+  return { ...operation, script: removeFileAt(path, { follow: false, isExplicit: true }) };
 }

@@ -2,7 +2,7 @@
  * @module Builds the find(1) tests that select the entries of a managed directory for `purge` and `recurse`.
  *
  * The tests exclude mount points, entries that match `keep`, and files that other steps manage, including their
- * backups. A managed file is excluded even if its step reaches it through another path, such as a symbolic link.
+ * backups and copies. A managed file is excluded even if its step reaches it through another path, such as a symbolic link.
  */
 
 import {
@@ -10,6 +10,7 @@ import {
   enterDirectory,
   knownStrings,
   lines,
+  localCopiesPattern,
   type PathSettings,
   type Planned,
   printMountsFunction,
@@ -60,7 +61,7 @@ IFS='
 d=$PWD
 case $d in / | //) echo 'the path is the root directory' >&2; exit 1 ;; esac
 ${printMountsFunction}
-set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backupPattern} ${keepPatterns.flatMap((name) => ["!", "-path", `./${name}`])}
+set -- ${[temporaryNamePattern, localCopiesPattern].flatMap((name) => ["!", "-name", name, "!", "-path", `*/${name}/*`])} ! -name ${backupPattern} ${keepPatterns.flatMap((name) => ["!", "-path", `./${name}`])}
 ${raw(spareMounts)}
 ${excludeManagedPaths(spared, searchPurpose)}
 ${lines(chunkPaths(spared.followed).map(excludeByInode))}

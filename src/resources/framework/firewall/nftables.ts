@@ -96,14 +96,17 @@ fi`,
     const saved = sections.lines("nft-stored");
     const live = isOffline ? saved : sections.lines("nft-running");
     const stored = saved.flatMap(parseRule);
-    const original = hashOriginal(sections.bytes("nft-stored"));
+    const oldContent = sections.bytes("nft-stored");
     const current = saved.length > 0 ? saved : live;
     const load = (rules: readonly FirewallRule[]): FirewallChange => {
       const text = renderTableReplacement(rules.length === 0 ? [] : renderTable(rules));
       return {
         apply: isOffline ? undefined : buildLoadScript(text),
         undo: buildLoadScript(renderTableReplacement(live)),
-        store: rules.length === 0 ? [removeFiles(original)] : storeTable(text, original, needsUnit),
+        store:
+          rules.length === 0
+            ? [removeFiles(hashOriginal(oldContent))]
+            : storeTable(text, oldContent, needsUnit),
       };
     };
     // Treat all rules as drifted unless the live table matches the saved one, because a manually added statement could
@@ -234,7 +237,7 @@ const renderTableReplacement = (table: readonly string[]): string =>
 
 const buildLoadScript = (text: string): Script => script`printf %s ${text} | nft -f -`;
 
-function storeTable(text: string, original: string, needsUnit: boolean): readonly Operation[] {
+function storeTable(text: string, oldContent: Buffer | undefined, needsUnit: boolean): readonly Operation[] {
   const put = (path: string, content: string) =>
     putContent(Buffer.from(content), { path, follow: true, parents: true });
   const enable: Operation = {
@@ -245,7 +248,7 @@ function storeTable(text: string, original: string, needsUnit: boolean): readonl
     isContained: true,
   };
   return [
-    { ...put(rulesFile, text), original },
+    { ...put(rulesFile, text), original: hashOriginal(oldContent), oldContent },
     ...(needsUnit ? [put(unitFile, unitText), put(dropInFile, dropInText), enable] : []),
   ];
 }

@@ -1,4 +1,5 @@
 /** @module Creates and removes links safely, by using a relative name from inside the parent directory. */
+import { keepCopy } from "../../../host/shell/copies/keep-copy.ts";
 import { renameOver } from "../../../host/shell/replace-by-rename.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
@@ -47,6 +48,7 @@ ${raw(over === "link" ? "c3x_copy_label" : "c3x_label l")} "./$c3x_name" -h "./$
 }
 ${over === "directory" ? raw('rmdir -- "./$c3x_name"') : raw("")}
 ${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "already exists"; fi') : raw("")}
+${over === "file" ? keepCopy() : raw("")}
 ${renameOver}
 c3x_rename "./$t" "./$c3x_name"
 ! [ -e "./$t" ] || rm -f -- "./$t"

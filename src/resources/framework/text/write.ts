@@ -127,7 +127,7 @@ export function writeText(
   const put = {
     ...putContent(bytes, { ...options, mode: toOctalMode(options.mode, old.file) }),
     ...describeSources(old, options),
-    ...(!options.replacesAll && { original: hashOriginal(old.content) }),
+    ...(!options.replacesAll && { original: hashOriginal(old.content), oldContent: old.content }),
   };
   if (!old.content?.equals(bytes)) return [put];
   const { path, mode = null, owner = null, group = null } = options;

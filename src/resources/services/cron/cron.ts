@@ -30,6 +30,7 @@ import {
   hashOriginal,
   isCreated,
   isPrivateText,
+  keepPrintedCopy,
   knownEntries,
   missingProgramError,
   type Operation,
@@ -266,10 +267,11 @@ function writeJob({
   return [
     ...requireUser(isSet("user") ? desired.user : undefined),
     marker === null
-      ? putContent(Buffer.from(formatCronFile(desired)), file)
+      ? { ...putContent(Buffer.from(formatCronFile(desired)), file), isNew: table.content === undefined }
       : {
           ...putContent(withMarkedJob(table, marker, desired, true), file),
           original: hashOriginal(table.content),
+          oldContent: table.content,
         },
   ];
 }
@@ -315,9 +317,12 @@ c3x_crontab ${crontab} -r </dev/null`;
   return [slowScript(`remove the empty crontab of ${crontab}`, remove, { work: `crontab ${crontab}` })];
 }
 
-const beginCrontabEdit = (user: string, { listing = Buffer.alloc(0) }: CronFacts): Script =>
-  script`${crontabFunction}
-${beginIndirectEdit(`crontab ${user}`, script`c3x_crontab ${user} -l 2>/dev/null </dev/null`, listing)}`;
+function beginCrontabEdit(user: string, { listing = Buffer.alloc(0) }: CronFacts): Script {
+  const print = script`c3x_crontab ${user} -l 2>/dev/null </dev/null`;
+  return script`${crontabFunction}
+${beginIndirectEdit(`crontab ${user}`, print, listing)}
+${keepPrintedCopy(`/var/spool/cron/crontabs/${user}`, print)}`;
+}
 
 /** Matches a `#` that the shell would not treat as the start of a comment. */
 const literalHash = /(\S|\\\s)#/;
@@ -355,6 +360,7 @@ esac`;
     do: "command",
     script: text,
     written: text,
+    oldContent: facts.table.content,
     stdin: Buffer.concat([content, Buffer.from(newline + endOfCrontab)]),
     purpose: `install the crontab of ${user}`,
     work: `crontab ${user}`,

@@ -5,6 +5,7 @@ import {
   type Diagnostic,
   errorAt,
   hasSelinuxFunction,
+  keepCopyAt,
   lines,
   type Operation,
   script,
@@ -145,6 +146,7 @@ export const removeUnits = (units: readonly string[]): Operation =>
     systemctl disable --no-reload -- "$unit" || exit
     systemctl reset-failed -- "$all" 2>/dev/null
   fi
+  ${keepCopyAt(script`${managedUnits}/"$unit"`)}
   rm -f -- ${managedUnits}/"$unit" "\${c3x_stamps-/var/lib/systemd/timers}/stamp-$unit" || exit
 done
 systemctl daemon-reload`,

@@ -292,6 +292,7 @@ function applyArchive({
       wanted,
       listPathsWithin(ownership.kept, desired.path),
       prefetched,
+      facts.edited,
     ),
     purpose: `extract the archive into ${desired.path}`,
     dedicatedChannel: true,
@@ -309,7 +310,7 @@ function uploadSource(
   if (source === null) return [];
   // The plan sets source_sha256 whenever source is set.
   const content = { localPath: source, sha256: source_sha256! };
-  return [{ do: "put", path, content, mode: 0o600, follow: false, parents: true }];
+  return [{ do: "put", path, content, mode: 0o600, follow: false, parents: true, isNew: true }];
 }
 
 function prefetch(request: PrefetchRequest<ArchiveSettings>): readonly Operation[] {

@@ -9,6 +9,7 @@ import { posix } from "node:path";
 import {
   type Desired,
   enterDirectory,
+  keepListedCopies,
   printPinnedFile,
   programCheckFunctions,
   raw,
@@ -27,6 +28,7 @@ import { parseEntryRule, removeListedFunction, statFormat, statListedFunction } 
 import mergeLibrary from "./merge.sh";
 import type { ArchiveSettings } from "./schema.ts";
 import stagingLibrary from "./staging.sh";
+import { listUnrecordedFiles } from "./unrecorded-files.ts";
 
 /** Returns the host path to which an archive from the controller is uploaded before extraction. */
 export const uploadPath = (manifest: string): string => `${manifest}.upload`;
@@ -142,6 +144,7 @@ const dropShared = (names: readonly string[]): Script =>
  * saves the list of extracted files and a hash of the settings, so that later runs can detect changes.
  *
  * @param sharedNames the relative paths that other steps declare. They are kept even if the archive no longer has them.
+ * @param edited the paths of the files that only later steps have modified
  */
 export function installArchive(
   desired: Desired<ArchiveSettings>,
@@ -149,6 +152,7 @@ export function installArchive(
   fingerprint: string,
   sharedNames: readonly string[],
   prefetched?: string,
+  edited: readonly string[] = [],
 ): Script {
   const { path, owner, group } = desired;
   return script`${programCheckFunctions}
@@ -188,6 +192,7 @@ ${extract(desired)}
     c3x_fail 'Nothing was changed. Remove the conflicting path from the host, or add it to exclude.'
   ${keepChangedExclusions(desired.exclude ?? [])}
   ${sharedNames.length === 0 ? raw("") : script`${dropShared(sharedNames)} obsolete >removable && mv -f removable obsolete || exit`}
+  ${keepListedCopies(listUnrecordedFiles(edited))}
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was modified during the operation'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit

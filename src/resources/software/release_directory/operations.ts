@@ -215,7 +215,7 @@ c3x_staged ${version} c3x_extract_release`;
   // The preconditions ensure that the file could be read during the plan.
   const content = { localPath: source, sha256: desired.source_sha256! };
   const target = `${getRecordsPath(path)}/${upload}`;
-  return [{ do: "put", path: target, content, mode: 0o600, follow: false }, unpack];
+  return [{ do: "put", path: target, content, mode: 0o600, follow: false, isNew: true }, unpack];
 }
 
 /** Returns a script that links the upload into the staging directory, and verifies that no user has replaced it. */

@@ -1,5 +1,6 @@
 import {
   type Desired,
+  keepCopyAt,
   lines,
   produceFile,
   programCheckFunctions,
@@ -87,4 +88,5 @@ export const deleteRepository = (
   { manager, format }: RepositoryFacts,
   createdKey: boolean,
 ): Script =>
-  script`rm -f -- ${format.path(prior)} ${createdKey && hasKey(prior) ? [format.keyPath(prior)] : []} ${manager.lists.stamp}`;
+  script`${keepCopyAt(format.path(prior))}
+rm -f -- ${format.path(prior)} ${createdKey && hasKey(prior) ? [format.keyPath(prior)] : []} ${manager.lists.stamp}`;

@@ -160,6 +160,8 @@ export function removeSwap({
   return [
     ...(!prior.live || facts.livePriority === undefined ? [] : [deactivate(path, facts)]),
     ...writeEntry(facts, undefined),
-    ...(deletes ? [quickScript(`remove the swap file ${path}`, removeFileAt(path, { follow: true }))] : []),
+    ...(deletes
+      ? [quickScript(`remove the swap file ${path}`, removeFileAt(path, { follow: true, isExplicit: true }))]
+      : []),
   ];
 }

@@ -1,0 +1,107 @@
+/** @module Applies the decision about copies to a create, an update or a removal, before its operations run. */
+
+import type { CopyRequest } from "../../host/shell/copies/copy-request.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import { secretEditMarker } from "../../resources/framework/later-edits.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { stepPath } from "../../values/step-name.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import type { HostChange } from "../change/host-change.ts";
+import { declaresAbsence, findIgnoredContent } from "../guards/kind-safeguards.ts";
+import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
+import { getLaterEdits } from "../later-edits/conceal-edits.ts";
+import { findPeer } from "../objects/object-peers.ts";
+import { createdObject, decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { hasSecretForm, setsWriteOnly } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { getContentOrigins } from "./content-origins.ts";
+import { decideCopies } from "./decide-copies.ts";
+import { describeLastWrite, type LastWrite, noWrite } from "./last-write.ts";
+import { getCopyKey } from "./pending-copies.ts";
+
+interface CopyingChange extends HostChange {
+  readonly kind: StepKind;
+  readonly data: PrivateData;
+}
+
+/** The operations that a kind has returned for an object, and the facts that they are based on. */
+interface DecidedChange {
+  readonly desired: PlainObject;
+  readonly found: ReadResult<unknown>;
+  readonly operations: readonly Operation[];
+}
+
+/** Records in the progress of a step or removal which of its operations must copy a file first. */
+export function requestCopies(change: CopyingChange, { desired, found, operations }: DecidedChange): void {
+  const { context, kind, request, progress } = change;
+  const limits = context.configured.now.copyLimits;
+  progress.pendingCopies = undefined;
+  const isExplicitDeletion = change.action === "remove" && desired.on_remove === "delete";
+  if (limits === undefined || operations.length === 0 || isExplicitDeletion) return;
+  const reason = getReason(change);
+  const secrets = locateSecrets(change);
+  if (secrets === "any file" && reason !== "adoption") return;
+  const lastWrite = findLastWrite(change, found);
+  const origins = getContentOrigins(change);
+  const copy: CopyRequest = {
+    reason,
+    step: request.instance === undefined ? "" : stepPath(request.instance),
+    secrets: secrets && (reason === "adoption" ? "copy" : "skip"),
+    limits,
+  };
+  progress.pendingCopies = new Map(
+    decideCopies({ kind, object: desired, found, lastWrite, origins }, operations).map(
+      ({ operation, unlessIntact }) => [
+        getCopyKey(operation),
+        { request: { ...copy, unlessIntact }, onReport: request.onCopyReport },
+      ],
+    ),
+  );
+}
+
+const isNew = ({ request: { prior } }: CopyingChange): boolean =>
+  isNull(prior) || wasSkipped(getFields(prior));
+
+/** A step that only takes something away adopts nothing, and a full disk must not keep it from revoking access. */
+function getReason(change: CopyingChange): CopyRequest["reason"] {
+  const { action, kind, request, data } = change;
+  if (action === "remove") return "removal";
+  const adopts = (isNew(change) || data.imported === true) && !declaresAbsence(kind.type, request.planned);
+  return adopts ? "adoption" : "update";
+}
+
+/** Returns the files that may hold a secret of the step. Kinds that choose the file for a secret themselves make it private. */
+function locateSecrets({ kind, request }: CopyingChange): "any file" | "private files" | undefined {
+  const { prior, planned, config } = request;
+  const hasSecretEdits = [prior, planned].some((one) =>
+    [getLaterEdits(one)].flat().includes(secretEditMarker),
+  );
+  if (hasUndeclaredSecrets(kind.schema, request) || hasSecretEdits) return "any file";
+  const hasWriteOnlySecret =
+    setsWriteOnly(kind, config) || hasSecretForm(kind, prior) || hasSecretFlag(prior);
+  if (!hasWriteOnlySecret) return undefined;
+  return kind.secretFile === undefined ? "private files" : "any file";
+}
+
+const hasSecretFlag = (object: Value): boolean =>
+  typeof getFields(object)?.get("secret_intact")?.data === "boolean";
+
+function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): LastWrite {
+  const { context, kind, request } = change;
+  // A renamed step continues the work of another instance.
+  const peer = isNew(change) ? findPeer(context, kind, request.planned) : undefined;
+  if (isNew(change) && peer === undefined) return noWrite;
+  const stored = peer?.state ?? request.prior;
+  const data = peer === undefined ? change.data : decodePrivate(kind.schema, peer.private);
+  // These objects have been read from the host, so the configuration may never have had their content.
+  const isOnlyRead =
+    data.imported === true || (findIgnoredContent(stored) !== undefined && !createdObject(data));
+  if (isOnlyRead) return noWrite;
+  const applied = plainObject(lastApplied(stored, data));
+  const { editedFiles } = data;
+  return describeLastWrite({ kind, applied, found, editedFiles, origins: getContentOrigins(change) });
+}
