@@ -5,13 +5,16 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { secretEditMarker } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { metadataSettingNames } from "../../resources/framework/paths/settings.ts";
+import { isFileContent } from "../../resources/framework/text/file-content.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { HostChange } from "../change/host-change.ts";
-import { declaresAbsence, findIgnoredContent } from "../guards/kind-safeguards.ts";
+import { declaresAbsence } from "../guards/kind-safeguards.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { getLaterEdits } from "../later-edits/conceal-edits.ts";
 import { findPeer } from "../objects/object-peers.ts";
@@ -98,10 +101,16 @@ function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): LastW
   const stored = peer?.state ?? request.prior;
   const data = peer === undefined ? change.data : decodePrivate(kind.schema, peer.private);
   // These objects have been read from the host, so the configuration may never have had their content.
-  const isOnlyRead =
-    data.imported === true || (findIgnoredContent(stored) !== undefined && !createdObject(data));
+  const isOnlyRead = data.imported === true || (ignoresContent(kind, stored) && !createdObject(data));
   if (isOnlyRead) return noWrite;
   const applied = plainObject(lastApplied(stored, data));
   const { editedFiles } = data;
   return describeLastWrite({ kind, applied, found, editedFiles, origins: getContentOrigins(change) });
+}
+
+/** A step that delivers files has nothing else to ignore than their metadata and the source of their content. */
+function ignoresContent(kind: StepKind, stored: Value): boolean {
+  const { ignore } = parseDriftPolicy(getFields(stored)!);
+  if (kind.delivery === undefined) return ignore.values().some(isFileContent);
+  return !ignore.isSubsetOf(new Set(metadataSettingNames));
 }

@@ -59,12 +59,12 @@ describeLab("copies of content that Conn3x did not write", () => {
 
   test("a crontab is copied only when an operator's change of a job is reverted", async () => {
     await sh("echo '@daily other' | crontab -u deploy -");
-    const job = { name: "a", crontab: "deploy", marker: "a", schedule: "@daily", command: "one" };
+    const job = { name: "a", crontab: "deploy", marker: "#a", schedule: "0 1 * * *", command: "one" };
     const edited = { ...job, command: "two" };
     const stored = await made("cron", edited, await made("cron", job));
     expect(await printCopies()).toBe("");
     await sh("crontab -u deploy -l | sed s/two/mark/ | crontab -u deploy -");
     await made("cron", edited, await driver("cron").read(stored));
-    expect(await printCopies()).toContain("@daily mark");
+    expect(await printCopies()).toContain("* mark");
   });
 });
