@@ -1,4 +1,5 @@
 /** @module Locates the files of the guarded objects on a host. */
+
 import { posix } from "node:path";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
@@ -7,6 +8,7 @@ import { conventionalHome } from "../../resources/framework/accounts/settings.ts
 import { connectionScript } from "../../resources/framework/accounts/ssh-connection.ts";
 import type { RunLogin } from "../../resources/framework/plan-context.ts";
 import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
+import { isGuardCandidate } from "../../resources/framework/sensitive-paths.ts";
 import { allGuards, buildGuardDefinitions, type GuardedPaths } from "../../resources/index.ts";
 import { isWithin } from "../../values/host-path.ts";
 import { memoizeByString } from "../../values/memoize.ts";
@@ -17,14 +19,8 @@ import { querySections } from "./query-sections.ts";
 export const normalizePath = (path: string): string =>
   /^(?!\/)|\/(?:[./]|$)/.test(path) ? posix.normalize(path).replace(/(?<=.)\/$/, "") : path;
 
-const fixedPaths = allGuards.flatMap(({ paths }) => paths);
-
 /** Checks the part of {@link mayBeGuarded} that is the same on all hosts. Each step needs it several times per host. */
-const classifyPath = memoizeByString(4096, (path) => ({
-  isCandidate:
-    /ssh|sudo|keys\b|fstab|\.bashrc|\.zshenv|\.pam_environment/i.test(path) ||
-    fixedPaths.some((fixed) => isWithin(fixed, path) || isWithin(path, fixed)),
-}));
+const classifyPath = memoizeByString(4096, (path) => ({ isCandidate: isGuardCandidate(path) }));
 
 /** Checks, without a query, whether a path can belong to a guarded object or contain one. */
 export function mayBeGuarded(path: string, login: RunLogin | undefined): boolean {

@@ -2,6 +2,7 @@
  * @module States how the safeguards treat a step, from its kind's row in `safety-table.ts` and from its settings. A question
  * that every kind must answer is a column of that table. Kinds are named here only for their own settings and objects.
  */
+
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import {
@@ -9,6 +10,7 @@ import {
   isNetworkPath,
   type NetworkService,
 } from "../../resources/framework/network-services.ts";
+import { isAccessPath, isUnrestorablePath } from "../../resources/framework/sensitive-paths.ts";
 import { isFileContent } from "../../resources/framework/text/file-content.ts";
 import type { BuiltInKindName } from "../../resources/index.ts";
 import { getDriftMode, listIgnoredSettings } from "../../revision/drift-policy.ts";
@@ -68,13 +70,8 @@ const hasUnit = isOneOf("systemd_unit", "timer");
 export const stopsUnitOnRemoval = (kind: StepKind, object: Value): boolean =>
   hasUnit(kind) && !readSetting(object, "drop_in");
 
-/** Restoring one of these files could give back access that a step has revoked. The lockout guards protect them instead. */
-const unrestorablePath =
-  /\/(?:\.ssh\/|authorized_keys|sudoers|doas\.)|^\/etc\/(?:ssh\/|pam\.d\/|security\/(?!limits)|(?:passwd|g?shadow|group)$)/;
-
 /** Checks whether a handler may restore a file. A path with a newline does not fit the host's line-based records. */
-export const isRestorablePath = (path: string): boolean =>
-  !unrestorablePath.test(path) && !path.includes("\n");
+export const isRestorablePath = (path: string): boolean => !isUnrestorablePath(path) && !path.includes("\n");
 
 /** Checks whether restoring files and links undoes the change of a step (rule C24). */
 export const isRestorableObject = (kind: StepKind, object: Value): boolean =>
@@ -144,12 +141,10 @@ export function declaresAbsence(type: string, object: Value): boolean {
 /** Checks whether a resource type manages a user or a group of the host. */
 export const isLocalAccount = isTypeOf("group", "user");
 
-const accessFile = /\/(?:\.ssh\/|authorized_keys|doas\.|pam\.d\/|pg_hba\.conf|sshd_config|sudoers)/;
-
 /** Checks whether an object determines who can use a host or a database, as an account, a key or a sudo rule does. */
 export function grantsAccess(type: string, object: Value): boolean {
   const path = readSetting(object, "path");
-  return findSafety(type)?.purpose === "access" || (typeof path === "string" && accessFile.test(path));
+  return findSafety(type)?.purpose === "access" || (typeof path === "string" && isAccessPath(path));
 }
 
 /** Checks whether a host on which a step is up to date must have been configured, which lets `-adopt` skip its commands. */

@@ -4,6 +4,7 @@ import { raw, type Script, script } from "../../host/shell/script.ts";
 import { findConnection } from "../../host/shell/unconfirmed-change.ts";
 import { isWithin } from "../../values/host-path.ts";
 import { number, string } from "../../values/schema/schema.ts";
+import { listSensitivePaths, type SensitiveAreaName } from "./sensitive-paths.ts";
 import verifyScript from "./verify-network.sh";
 
 export interface NetworkService {
@@ -19,17 +20,18 @@ export interface NetworkService {
   readonly check?: Script;
 }
 
-const network = (name: string, units: string[], paths: string[], check?: Script): NetworkService => {
-  const unitFiles = units.flatMap((unit) =>
-    ["", ".d"].map((end) => `/etc/systemd/system/${unit}.service${end}`),
-  );
-  return { name, type: "network", units, paths: [...paths, ...unitFiles], ...(check && { check }) };
-};
+const network = (name: SensitiveAreaName, units: string[], check?: Script): NetworkService => ({
+  name,
+  type: "network",
+  units,
+  paths: listSensitivePaths(name),
+  ...(check && { check }),
+});
 
 const firewall = (
   units: string[],
-  paths: string[],
-  rulesets: string[] = [],
+  paths: readonly string[],
+  rulesets: readonly string[] = [],
   check?: string[],
 ): NetworkService => ({
   name: units[0]!,
@@ -53,17 +55,17 @@ const checkIfupdown = script`! command -v ifquery >/dev/null || ifquery --list >
 
 // biome-ignore format: One line for each service.
 export const networkServices: readonly NetworkService[] = [
-  network("networkd", ["systemd-networkd"], ["/etc/systemd/network", "/etc/systemd/networkd.conf"]),
-  network("netplan", [], ["/etc/netplan"], checkNetplan),
-  network("ifupdown", ["networking"], ["/etc/network/interfaces", "/etc/network/interfaces.d"], checkIfupdown),
-  network("NetworkManager", ["NetworkManager"], ["/etc/NetworkManager/system-connections", "/etc/NetworkManager/conf.d", "/etc/NetworkManager/NetworkManager.conf"]),
-  network("ifcfg", ["network", "wicked"], ["/etc/sysconfig/network-scripts", "/etc/sysconfig/network"]),
-  network("dhcpcd", ["dhcpcd"], ["/etc/dhcpcd.conf"]),
-  firewall(["nftables"], ["/etc/nftables", "/etc/nftables.d"], ["/etc/nftables.conf", "/etc/sysconfig/nftables.conf", "/etc/nftables.nft"], ["nft", "-c", "-f"]),
-  firewall(["iptables", "netfilter-persistent"], [], ["/etc/iptables/rules.v4", "/etc/iptables/rules-save", "/etc/sysconfig/iptables"], ["iptables-restore", "--test"]),
-  firewall(["ip6tables", "netfilter-persistent"], [], ["/etc/iptables/rules.v6", "/etc/sysconfig/ip6tables"], ["ip6tables-restore", "--test"]),
-  firewall(["ufw"], ["/etc/ufw", "/etc/default/ufw"]),
-  firewall(["firewalld"], ["/etc/firewalld"]),
+  network("networkd", ["systemd-networkd"]),
+  network("netplan", [], checkNetplan),
+  network("ifupdown", ["networking"], checkIfupdown),
+  network("NetworkManager", ["NetworkManager"]),
+  network("ifcfg", ["network", "wicked"]),
+  network("dhcpcd", ["dhcpcd"]),
+  firewall(["nftables"], listSensitivePaths("nftablesIncludes"), listSensitivePaths("nftablesRules"), ["nft", "-c", "-f"]),
+  firewall(["iptables", "netfilter-persistent"], [], listSensitivePaths("iptablesRules"), ["iptables-restore", "--test"]),
+  firewall(["ip6tables", "netfilter-persistent"], [], listSensitivePaths("ip6tablesRules"), ["ip6tables-restore", "--test"]),
+  firewall(["ufw"], listSensitivePaths("ufw")),
+  firewall(["firewalld"], listSensitivePaths("firewalld")),
 ];
 
 /** A script that runs after an action, and fails if the login works only until the next boot. */

@@ -8,6 +8,7 @@ import {
   fstabPath,
   isRequiredAtBoot,
   isWithin,
+  listSensitivePaths,
   parseFstab,
   raw,
   type Sections,
@@ -18,7 +19,7 @@ import { findNewErrors, type Guard, type GuardFinding, type InspectedChange } fr
 /** The guard of the file system table. */
 export const fstabGuard: Guard = {
   subject: fstabPath,
-  paths: [fstabPath],
+  paths: listSensitivePaths("fstab"),
   protects: "boot",
   hasValidator: true,
   needsDevices: true,

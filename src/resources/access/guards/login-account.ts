@@ -1,5 +1,5 @@
 /** @module Guards the files that define the login user's account. */
-import { raw } from "../../framework/index.ts";
+import { listSensitivePaths, raw } from "../../framework/index.ts";
 import { type Guard, hasChanged } from "./guard.ts";
 import inspectAccount from "./login-account.sh";
 
@@ -14,28 +14,10 @@ const problems = new Map([
   ["nologin", "a nologin file blocks the logins of all users except root"],
 ]);
 
-const accountFiles = [
-  "/etc/passwd",
-  "/etc/shadow",
-  "/etc/group",
-  "/etc/nsswitch.conf",
-  "/etc/nologin",
-  "/run/nologin",
-];
-/** The usual shells, and the system-wide files that they read for a command from sshd. See bash(1) and zsh(1). */
-const shellFiles = [
-  "/bin/sh",
-  "/bin/bash",
-  "/usr/bin/sh",
-  "/usr/bin/bash",
-  "/etc/bash.bashrc",
-  "/etc/zsh/zshenv",
-];
-
 /** The guard of the login user's account and shell. Other guards report the loss of a group that grants SSH or sudo access. */
 export const loginAccountGuard: Guard = {
   subject: "the account of the login user",
-  paths: [...accountFiles, ...shellFiles],
+  paths: listSensitivePaths("accounts", "accountPolicy", "shells"),
   discover: raw(
     `[ -z "$c3x_home" ] || printf '%s\\n' "$c3x_shell" "$c3x_home/.bashrc" "$c3x_home/.zshenv" | c3x_guard`,
   ),

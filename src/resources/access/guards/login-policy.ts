@@ -1,20 +1,13 @@
 /** @module Guards the PAM and TCP wrapper settings that decide whether a login or privilege escalation is allowed. */
-import { raw, type Sections, script } from "../../framework/index.ts";
+import { listSensitivePaths, raw, type Sections, script } from "../../framework/index.ts";
 import { type Guard, hasChanged, type InspectedChange, listChangedLines } from "./guard.ts";
 
-/** The PAM services of sshd and sudo, and the files that Debian, Red Hat and SUSE include in them. */
-const pamFiles =
-  "sshd sudo common-auth common-account common-session common-session-noninteractive system-auth password-auth postlogin"
-    .split(" ")
-    .map((name) => `/etc/pam.d/${name}`);
-/** The PAM services that matter only to a login that escalates its privileges without sudo. */
-const otherPamFiles = ["/etc/pam.d/su", "/etc/pam.d/doas"];
-/** pam_env(8) reads this file without expanding variables, so `PATH=/opt/bin:$PATH` hides sudo and the shell's tools. */
-const environmentFile = "/etc/environment";
-/** pam_env(8) also reads this file and `~/.pam_environment`. Both accept the form `PATH DEFAULT=/opt/bin`. */
-const pamEnvFile = "/etc/security/pam_env.conf";
+const pamFiles = listSensitivePaths("loginPam");
+const otherPamFiles = listSensitivePaths("otherPam");
+/** pam_env(8) also reads `~/.pam_environment`. That file and `pam_env.conf` accept the form `PATH DEFAULT=/opt/bin`. */
+const environmentFiles = listSensitivePaths("environment");
 const pathPattern = "^[[:space:]]*(export )?PATH[=[:space:]]";
-const accessFiles = ["/etc/hosts.allow", "/etc/hosts.deny", "/etc/security/access.conf"];
+const accessFiles = listSensitivePaths("clientLists");
 
 /** Matches a limit (limits.conf(5)) that forbids sudo or logins, or that is too low to start a shell. */
 const blockingLimit =
@@ -63,21 +56,13 @@ function restrictsAccess({ before, after }: InspectedChange): boolean {
 /** The guard of the login policy. Only a real login can evaluate it, so the plan reports every relevant change. */
 export const loginPolicyGuard: Guard = {
   subject: "the login policy",
-  paths: [
-    ...pamFiles,
-    ...otherPamFiles,
-    ...accessFiles,
-    environmentFile,
-    pamEnvFile,
-    "/etc/security/limits.conf",
-    "/etc/security/limits.d",
-  ],
+  paths: listSensitivePaths("loginPam", "otherPam", "clientLists", "environment", "limits"),
   discover: raw(`[ -z "$c3x_home" ] || printf '%s\\n' "$c3x_home/.pam_environment" | c3x_guard`),
   protects: "login",
   inspect: script`c3x_print_settings pam ${pamFiles}
 c3x_print_settings other-pam ${otherPamFiles}
-c3x_print_checksums environment-files ${pamEnvFile} ${environmentFile} "$c3x_home/.pam_environment"
-for c3x_file in ${pamEnvFile} ${environmentFile} "$c3x_home/.pam_environment"; do
+c3x_print_checksums environment-files ${environmentFiles} "$c3x_home/.pam_environment"
+for c3x_file in ${environmentFiles} "$c3x_home/.pam_environment"; do
   c3x_section login-path
   [ ! -f "$c3x_file" ] || c3x_as_login grep -E ${pathPattern} "$c3x_file" 2>/dev/null </dev/null | tail -n 1
 done

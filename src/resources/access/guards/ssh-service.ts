@@ -1,20 +1,12 @@
 /** @module Guards the units and option files that start the SSH server. */
-import { type Sections, script } from "../../framework/index.ts";
+import { listSensitivePaths, type Sections, script } from "../../framework/index.ts";
 import { type Guard, hasChanged, type InspectedChange, listChangedLines } from "./guard.ts";
 
-const units = ["ssh.service", "sshd.service", "ssh.socket", "sshd.socket"];
-/** The drop-ins in `service.d` and `socket.d` apply to all units of that type. See systemd.unit(5). */
-const unitFiles = ["/etc", "/usr/local/lib", "/usr/lib", "/lib"].flatMap((root) =>
-  [...units, "service", "socket"].map((unit) => `${root}/systemd/system/${unit}`),
-);
-const optionFiles = ["/etc/default/ssh", "/etc/sysconfig/sshd", "/etc/conf.d/sshd"];
-const bootLinks = units.map(
-  (unit) => `/etc/systemd/system/${unit.endsWith("socket") ? "sockets" : "multi-user"}.target.wants/${unit}`,
-);
-/** Debian's unit does not start sshd while this file exists. */
-const disablingFile = "/etc/ssh/sshd_not_to_be_run";
-
-const program = "/usr/sbin/sshd";
+const unitFiles = listSensitivePaths("sshUnits");
+const optionFiles = listSensitivePaths("sshOptions");
+const bootLinks = listSensitivePaths("sshBootLinks");
+const disablingFile = listSensitivePaths("sshDisablingFile");
+const program = listSensitivePaths("sshProgram");
 
 /** Matches the lines of a unit that cannot prevent sshd from starting or from accepting connections. */
 const harmlessLine =
@@ -23,13 +15,14 @@ const harmlessLine =
 /** The guard of the SSH server's service. */
 export const sshServiceGuard: Guard = {
   subject: "the service of the SSH server",
-  paths: [
-    ...unitFiles.flatMap((file) => [file, `${file}.d`]),
-    ...optionFiles,
-    ...bootLinks,
-    disablingFile,
-    program,
-  ],
+  paths: listSensitivePaths(
+    "sshUnits",
+    "sshUnitDropIns",
+    "sshOptions",
+    "sshBootLinks",
+    "sshDisablingFile",
+    "sshProgram",
+  ),
   protects: "login",
   inspect: script`c3x_print_settings ssh-units ${optionFiles}
 for c3x_unit in ${unitFiles}; do

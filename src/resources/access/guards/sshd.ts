@@ -1,5 +1,5 @@
 /** @module Guards sshd's configuration, including the files that it includes and its host keys. */
-import { parseConnection, raw, type Sections } from "../../framework/index.ts";
+import { listSensitivePaths, parseConnection, raw, type Sections } from "../../framework/index.ts";
 import { getListeningPorts, mainFile } from "../sshd/config.ts";
 import { findBlockingKeywords } from "../sshd/lockout.ts";
 import {
@@ -12,13 +12,10 @@ import {
 } from "./guard.ts";
 import inspectSshd from "./sshd.sh";
 
-/** The directories that distributions use for privilege separation. sshd refuses logins unless only root can write to it. */
-const separationDirectories = ["/run/sshd", "/var/run/sshd", "/var/empty", "/usr/share/empty.sshd"];
-
 /** The guard of sshd's configuration. */
 export const sshdGuard: Guard = {
   subject: "the configuration of sshd",
-  paths: [mainFile, `${mainFile}.d`, "/etc/ssh/sshrc", ...separationDirectories],
+  paths: listSensitivePaths("sshdConfiguration", "sshdSeparation"),
   discover: raw(`{ c3x_list_includes include /etc/ssh 3 ${mainFile}
 c3x_dump_sshd | sed -En 's,^(hostkey|hostcertificate|trustedusercakeys|revokedkeys) /,/,p'; } | c3x_guard`),
   protects: "login",

@@ -2,7 +2,7 @@
  * @module Guards the files that take effect at the next start, and that no program can validate completely. The
  * plan warns about changes to them, but an apply cannot test them.
  */
-import { script } from "../../framework/index.ts";
+import { listSensitivePaths, script } from "../../framework/index.ts";
 import { type Guard, hasChanged } from "./guard.ts";
 
 /** Matches comments, empty lines, and the settings of GRUB that only affect how its menu is shown. */
@@ -24,25 +24,16 @@ done`,
       : [],
 });
 
-const bootGuard = watchFiles("the boot configuration", "stop the next boot", [
-  "/etc/crypttab",
-  "/etc/default/grub",
-  "/etc/default/grub.d",
-  "/etc/kernel/cmdline",
-  "/etc/inittab",
-  ...["default", "sysinit", "basic", "local-fs", "sockets", "network", "multi-user"].map(
-    (name) => `/etc/systemd/system/${name}.target`,
-  ),
-  "/sbin/init",
-  "/usr/sbin/init",
-  "/etc/ld.so.preload",
-  "/boot",
-]);
+const bootGuard = watchFiles(
+  "the boot configuration",
+  "stop the next boot",
+  listSensitivePaths("boot", "bootTargets", "bootPrograms"),
+);
 
 const dropbearGuard = watchFiles(
   "the options or host keys of Dropbear",
   "block logins after its next start",
-  ["/etc/dropbear", "/etc/default/dropbear", "/etc/conf.d/dropbear"],
+  listSensitivePaths("dropbear"),
 );
 
 /** The guards of the boot and Dropbear configuration. */

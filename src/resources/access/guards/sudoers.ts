@@ -1,5 +1,5 @@
 /** @module Guards the configuration of sudo and doas. */
-import { raw, type Sections } from "../../framework/index.ts";
+import { listSensitivePaths, raw, type Sections } from "../../framework/index.ts";
 import { findGrant } from "../sudoers/shell-access.ts";
 import {
   findNewErrors,
@@ -13,7 +13,7 @@ import inspectRules from "./sudoers.sh";
 /** The guard of the rules for privilege escalation. */
 export const sudoersGuard: Guard = {
   subject: "the rules for privilege escalation",
-  paths: ["/etc/sudoers", "/etc/sudoers.d", "/etc/sudo.conf", "/etc/doas.conf", "/usr/bin/sudo"],
+  paths: listSensitivePaths("escalation"),
   discover: raw("c3x_list_includes '[#@]include(dir)?' /etc 3 /etc/sudoers | c3x_guard"),
   protects: "login",
   hasValidator: true,
