@@ -39,9 +39,14 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
   ];
 }
 
-const revocationWarning = ({ type, before }: PlannedObjectChange): Diagnostic =>
+const revocationWarning = ({ type, before, decision }: PlannedObjectChange): Diagnostic =>
   warningDiagnostic(
     "access-will-be-revoked",
     `Access will be revoked on ${describeStoredHost(before)}: ${describeObject(type, before)}`,
-    'Removing a step ends the access that it declared, even if that access existed before. To keep it, restore the step and apply it with on_remove = "keep" before you remove it.',
+    [
+      ...(decision.revokes === "grants" ? (decision.besides ?? []) : []).map(
+        (note) => `The removal ${note}.`,
+      ),
+      'Removing a step ends the access that it declared, even if that access existed before. To keep it, restore the step and apply it with on_remove = "keep" before you remove it.',
+    ].join("\n"),
   );

@@ -324,6 +324,11 @@ export { default as sshdSettingsLibrary } from "./access/shared/openssh/sshd-set
 export { removeUnwantedLines, withLine } from "./edits/line/edit.ts";
 export { getJobKey, identifyUnmarkedJob } from "./services/cron/job.ts";
 
+// The core revokes the grants in these files for every kind.
+export { omitStatements, type Statement } from "./access/grants/grant-entry.ts";
+export { createGrantMatcher, getGrantKey, isGrantKey } from "./access/grants/grant-key.ts";
+export { parseGrantFile } from "./access/grants/parse-grant-file.ts";
+
 // The core applies these guards to the steps of every kind.
 export {
   allGuards,

@@ -12,6 +12,7 @@ const file: RemovalEvidence = {
 };
 const adopted = { created: "nothing" } as const;
 const key = { declaresAccess: true };
+const grants = { declaresGrants: true };
 const account = { declaresAccess: true, keepsByDefault: true };
 const modified = { facts: { isModified: true } };
 const packaged = { facts: { package: "nginx" } };
@@ -47,6 +48,22 @@ const cases: readonly (readonly [string, string, Partial<RemovalEvidence>])[] = 
   ["a shared key", "keep shared", { ...key, claimant: "shared", hasUnclaimedParts: true }],
   ["a modified file with grants", "revoke adopted", { ...key, ...modified }],
   ["a package's file with grants", "revoke adopted", { ...key, ...packaged }],
+  ["a created file with grants", "revoke created", grants],
+  ["an adopted file with grants", "revoke grants", { ...grants, ...adopted }],
+  ["a modified file that stays without its grants", "revoke grants", { ...grants, ...modified }],
+  ["a package's file that stays without its grants", "revoke grants", { ...grants, ...packaged }],
+  ["an adopted file with grants and delete", "revoke created", { ...grants, ...adopted, ...forced }],
+  ["an adopted file with grants and keep", "keep on_remove", { ...grants, ...adopted, onRemove: "keep" }],
+  [
+    "an adopted file with grants in a destroy",
+    "keep there_before",
+    { ...grants, ...adopted, cause: "released" },
+  ],
+  [
+    "a modified file with grants in a destroy",
+    "keep modified",
+    { ...grants, ...modified, cause: "released" },
+  ],
   ["an account", "revoke account", account],
   ["an account with delete", "revoke created", { ...account, ...forced }],
   ["an account in a destroy", "keep default", { ...account, cause: "released" }],

@@ -46,6 +46,8 @@ export interface RemovalEvidence {
   readonly created: "object" | "parts" | "nothing";
   /** Whether the step has declared access that its removal must end, whoever created the object. */
   readonly declaresAccess: boolean;
+  /** Whether the step has declared grants in a file, which a removal can revoke without deleting that file. */
+  readonly declaresGrants?: boolean;
   /** The relation to another instance that still declares the object, if there is one. */
   readonly claimant?: Extract<KeepOnHostReason, "shared" | "same_object" | "managed_contents"> | undefined;
   /** Whether the step has declared parts, such as group memberships, that the claimant does not declare. */
@@ -55,9 +57,10 @@ export interface RemovalEvidence {
 
 /**
  * The extent of a revocation. An `account` stays on the host and only loses access. An `adopted` object would stay if it
- * granted no access, whereas a `created` one would be deleted in any case.
+ * granted no access, whereas a `created` one would be deleted in any case. With `grants`, a file stays and only loses the
+ * grants that the step declared.
  */
-export type RevocationReason = "account" | "adopted" | "created";
+export type RevocationReason = "account" | "adopted" | "created" | "grants";
 
 /** The result of {@link decideRemoval}. */
 export type RemovalDecision =
@@ -69,6 +72,7 @@ export type RemovalDecision =
 export function decideRemoval(evidence: RemovalEvidence): RemovalDecision {
   const { cause, onRemove, created, declaresAccess, claimant, facts = {} } = evidence;
   const endsAccess = declaresAccess && cause === "undeclared";
+  const endsGrants = evidence.declaresGrants === true && cause === "undeclared";
   const staysByDefault = evidence.keepsByDefault && onRemove === undefined;
   const revokesAccount = endsAccess && staysByDefault && evidence.hasObject && !facts.needsNoOperation;
   const revokesUnclaimedParts = revokesAccount && evidence.hasUnclaimedParts === true;
@@ -79,6 +83,8 @@ export function decideRemoval(evidence: RemovalEvidence): RemovalDecision {
   if (onRemove === "keep") return keep("on_remove");
   if (avoidsHost(cause) || cause === "module_kept") return keep(cause);
   if (revokesAccount) return revoke("account");
+  if (endsGrants)
+    return revoke(onRemove === "delete" || (isDeletable && !staysByDefault) ? "created" : "grants");
   if (staysByDefault || cause === "live_condition") return keep("default");
   if (endsAccess && (onRemove === "delete" || isDeletable)) return revoke("created");
   if (endsAccess) return revoke("adopted");
@@ -95,4 +101,8 @@ const remove = (reason: "on_remove" | "created"): RemovalDecision => ({ outcome:
 
 /** Checks whether the object is still on the host afterwards, as an account is even if its access is revoked. */
 export const leavesObject = ({ outcome, reason }: RemovalDecision): boolean =>
-  outcome === "keep" || reason === "account";
+  outcome === "keep" || revokesInPlace(reason);
+
+/** Checks whether the reason of a revocation implies that the object stays on the host. */
+export const revokesInPlace = (reason: string | undefined): boolean =>
+  reason === "account" || reason === "grants";

@@ -205,7 +205,7 @@ export interface Decision {
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
   readonly removesNothing?: true;
   /** Set if removing the old object ends access. Read it with {@link getRevocation}. */
-  readonly revokes?: "account" | "adopted" | "created";
+  readonly revokes?: "account" | "adopted" | "created" | "grants";
   /** The access that the old object still gives if it is kept by default. Read it with `describeLeftAccess`. */
   readonly leavesAccess?: readonly string[];
   /** Set if an update disables a step, and removes its object together with the deletions (rule L5). */

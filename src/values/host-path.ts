@@ -1,8 +1,13 @@
 /** @module Normalises paths on hosts so that they can be compared as strings. */
+import { posix } from "node:path";
 
 /** Removes repeated and trailing slashes from a path. `/srv//x/` becomes `/srv/x`, and `/` becomes the empty string. */
 export const removeExtraSlashes = (path: string): string =>
   path.includes("//") || path.endsWith("/") ? path.replace(/\/(?=\/|$)/g, "") : path;
+
+/** Removes redundant slashes and dot segments from an absolute path. */
+export const normalizePath = (path: string): string =>
+  /^(?!\/)|\/(?:[./]|$)/.test(path) ? posix.normalize(path).replace(/(?<=.)\/$/, "") : path;
 
 /** Checks whether a normalised absolute path is the given directory or lies below it. */
 export const isWithin = (path: string, directory: string): boolean =>

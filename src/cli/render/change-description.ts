@@ -4,6 +4,7 @@ import { declaresAbsence, runsOnce } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { changesHost, classifyEffect, explainReasons } from "../../engine/json/index.ts";
+import { revokesInPlace } from "../../revision/decide-removal.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getRevocation, type KeepOnHostReason, type Reason } from "../../revision/plan-decision.ts";
@@ -183,7 +184,7 @@ function describeRemoval(change: PlannedChange): string {
     return `will be removed from the state but left on the host (${keepReasonTexts[decision.keeps]})`;
   const revokes = getRevocation(decision);
   if (revokes !== undefined)
-    return `will be ${revokes === "account" ? "removed from the state but left on the host" : "deleted"}; access will be revoked`;
+    return `will be ${revokesInPlace(revokes) ? "removed from the state but left on the host" : "deleted"}; access will be revoked`;
   return decision.reasons.some(({ kind }) => kind === "destroy") ? "will be destroyed" : "will be deleted";
 }
 

@@ -7,6 +7,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { allCircuitsKey } from "../../host/login/index.ts";
 import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { findGrantFormat } from "../../resources/framework/sensitive-paths.ts";
 import type { DeclaredObjects } from "../check/references.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration, Resource } from "../model.ts";
@@ -80,10 +81,18 @@ const hasRevocableAccess = (
   { resources, modules }: Pick<Configuration, "resources" | "modules">,
   kinds: KindRegistry,
 ): boolean =>
-  resources.some(({ type }) => kinds.get(type)?.removal?.revokes !== undefined) ||
+  resources.some((one) => kinds.get(one.type)?.removal?.revokes !== undefined || namesGrantFile(one)) ||
   [...modules.values()].some(
     ({ configuration }) => configuration && hasRevocableAccess(configuration, kinds),
   );
+
+/** Checks whether the literal parts of a resource's path show that it is a file with grants, or a directory of such files. */
+function namesGrantFile({ body }: Resource): boolean {
+  const expression = findAttribute(body, "path")?.expression;
+  if (expression?.kind !== "template") return false;
+  const path = expression.parts.map((part) => (part.kind === "literal" ? part.value : "x")).join("");
+  return [path, `${path}/authorized_keys`].some((one) => findGrantFormat(one) !== undefined);
+}
 
 function buildForgettingCircuits(circuits: readonly CircuitCompileResult[]): Attribute {
   const build = buildAt(circuits[0]!.circuit.range);

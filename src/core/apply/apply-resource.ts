@@ -8,6 +8,7 @@ import { applyHandler } from "../handlers/apply-handler.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { applyLiveRead } from "../read/apply-live-read.ts";
+import { resumeRemovals } from "../revocation/deferred-removals.ts";
 import { decodePlanned, extractRemovedPrivateData } from "../stored/planned-private-data.ts";
 import { applyHeldStep } from "./apply-held-step.ts";
 import { stoppedDiagnostic } from "./apply-lock.ts";
@@ -28,5 +29,6 @@ export async function applyResource(context: ProviderContext, request: ApplyRequ
   const skipped = wasSkipped(getFields(request.planned));
   if (skipped) return applySkipped(context, kind, request);
   if (decodePlanned(request.plannedPrivate).isHeld) return applyHeldStep(kind, request);
-  return isLiveRead(kind) ? applyLiveRead(context, kind, request) : applyStep(context, kind, request);
+  if (isLiveRead(kind)) return applyLiveRead(context, kind, request);
+  return resumeRemovals(context, kind, request, await applyStep(context, kind, request));
 }

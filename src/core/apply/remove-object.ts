@@ -13,7 +13,7 @@ import {
   type ScriptOperation,
 } from "../../resources/framework/operation.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
-import { decideRemoval } from "../../revision/decide-removal.ts";
+import { decideRemoval, type RemovalEvidence } from "../../revision/decide-removal.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { changeHost } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
@@ -21,7 +21,7 @@ import { requestCopies } from "../copies/request-copies.ts";
 import { isGuardedObject, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import { makesLastingChanges } from "../guards/kind-safeguards.ts";
-import { getRemovalEvidence } from "../objects/object-removal.ts";
+import { declaresGrants, getRemovalEvidence } from "../objects/object-removal.ts";
 import { readRemovalFacts } from "../objects/removal-facts.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
@@ -30,6 +30,7 @@ import { releaseDirectories, removeUnusedDirectories } from "../ownership/create
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
 import { getHostRecord, listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
 import { recordLeftVersions } from "../restore/index.ts";
+import { type FileRevocation, prepareRevocation, selectOperations } from "../revocation/file-revocation.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
@@ -44,6 +45,10 @@ export interface Removal extends HostChange {
   readonly kind: StepKind;
   readonly prior: PlainObject;
   readonly data: PrivateData;
+  /** See `RevocationRequest.declared`. */
+  readonly declared?: FileRevocation["declared"] | undefined;
+  /** Receives the result of each read. */
+  readonly onRevocation?: (revocation: FileRevocation | undefined) => void;
 }
 
 /**
@@ -56,6 +61,7 @@ interface RemovalRead {
   readonly found: ReadResult<unknown>;
   /** The private data without the files that a package has claimed. */
   readonly owned: PrivateData;
+  readonly revocation: FileRevocation | undefined;
 }
 
 /** Runs `work` with the locks of some removals on one host. */
@@ -108,14 +114,21 @@ export async function readRemoval(scope: Removal): Promise<RemovalRead | undefin
   ]);
   // The read may have revealed that another step has written the same file through a symlink.
   const claimant = isWrittenByAnother(scope, request.prior) ? "shared" : undefined;
-  const { outcome } = decideRemoval({ ...getRemovalEvidence(kind, prior, data), claimant, facts });
-  return outcome === "keep" ? undefined : { found, owned };
+  const evidence: RemovalEvidence = { ...getRemovalEvidence(kind, prior, data), claimant, facts };
+  if (decideRemoval(evidence).outcome === "keep") return undefined;
+  const revocation = await prepareRevocation(
+    scope,
+    { ...request, data, evidence, declared: scope.declared },
+    "remove",
+  );
+  scope.onRevocation?.(revocation);
+  return { found, owned, revocation };
 }
 
 /** Returns the operations that remove an object. */
 export async function buildRemovalOperations(
   scope: Removal,
-  { found, owned }: RemovalRead,
+  { found, owned, revocation }: RemovalRead,
 ): Promise<readonly Operation[]> {
   const { context, kind, data, request } = scope;
   // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
@@ -124,11 +137,14 @@ export async function buildRemovalOperations(
     found.state === "present"
       ? await withRecoveredSecrets(context.hashes, kind, applied, found.facts, data)
       : applied;
-  const removal = buildDeleteOperations(kind, {
-    prior: withExplicitSettingsOnly(kind, now, data),
-    found,
-    removals: getPlannedRemovals(scope, decodePlanned(request.plannedPrivate)),
-    ownership: getRemovalOwnership(scope, { ...request, data: owned, facts: getFacts(found) }),
+  const removal = selectOperations(revocation, (spared) => {
+    const kept = [...(request.kept ?? []), ...spared];
+    return buildDeleteOperations(kind, {
+      prior: withExplicitSettingsOnly(kind, now, data),
+      found,
+      removals: getPlannedRemovals(scope, decodePlanned(request.plannedPrivate)),
+      ownership: getRemovalOwnership(scope, { ...request, kept, data: owned, facts: getFacts(found) }),
+    });
   });
   requestCopies(scope, { desired: scope.prior, found, operations: removal });
   return hasDirectories(data) ? removal.map(withStableWorkKey) : removal;
@@ -168,7 +184,8 @@ export function beginRemoval(
       await recordLeftVersions(scope);
       if (operations.length > 0 && makesLastingChanges(kind.type))
         context.restores.recordLastingChange(session, kind);
-      if (kind.program !== undefined)
+      // A file that only loses its grants still exists.
+      if (kind.program !== undefined && !declaresGrants(kind, prior, data))
         verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));
       // Concurrent removals may have released more directories in the meantime.
       const remaining = removeUnusedDirectories(scope, request.prior, data);

@@ -25,13 +25,14 @@ import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
-import { decideStoredRemoval } from "../objects/object-removal.ts";
+import { decideStoredRemoval, declaresGrants } from "../objects/object-removal.ts";
 import { applyDiagnostic } from "../operations/partial-failure.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
 import { handOverKeptKeys } from "../ownership/origin-records.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
 import { discardOrphanedFiles } from "../restore/index.ts";
+import { removeOrDefer } from "../revocation/deferred-removals.ts";
 import { removeInBatch } from "../step-batch/remove-in-batch.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { asReleased, decodePrivate, type PrivateData } from "../stored/private-data.ts";
@@ -151,7 +152,8 @@ async function removeObject(
       action: "remove",
       changeRecord: undefined,
     };
-    const left = await withHandOver(scope, request.prior, data.created, () => removeInBatch(removal));
+    const remove = declaresGrants(kind, prior, data) ? removeOrDefer : removeInBatch;
+    const left = await withHandOver(scope, request.prior, data.created, () => remove(removal));
     if (left === undefined) return prependDiagnostics(warnings, deletedResponse(request));
     return prependDiagnostics(warnings, { ...deletedResponse(request), kept: true, diagnostics: left });
   } catch (error) {

@@ -80,7 +80,7 @@ export function listDeclaredClaims(
 }
 
 /** Reads a source file that the plan has just hashed. If it has disappeared since, its own step reports that. */
-function readLocalFile(path: string): Buffer | undefined {
+export function readLocalFile(path: string): Buffer | undefined {
   try {
     return readRegularSync(path);
   } catch {

@@ -107,7 +107,7 @@ function listEdits<C extends Change & Verdict>(changes: readonly C[]): readonly 
 
 /** Checks whether the old part of a file stays. The provider plans a forced replacement as a create, without `keeps`. */
 function keepsOldPart({ type, decision, before, priorPrivate }: Change): boolean {
-  if (decision.keeps !== undefined) return true;
+  if (decision.keeps !== undefined || decision.revokes === "grants") return true;
   const isForced = decision.action === "replace" && decision.requiresReplace.length === 0;
   return isForced && !isOrphanedEdit(decision) && isKeptOnRemoval(type, before, priorPrivate!);
 }

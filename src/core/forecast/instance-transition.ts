@@ -149,6 +149,7 @@ export const deletesObject = (change: PlannedObjectChange): boolean =>
   removesObject(change) !== "no" &&
   !isAction(change) &&
   change.decision.keeps === undefined &&
+  change.decision.revokes !== "grants" &&
   change.decision.removesNothing !== true;
 
 const isCertainlyRecorded = ({ onboarding }: Change["decision"]): boolean =>

@@ -1,4 +1,5 @@
 /** @module Reports in a plan how a step affects the objects that logins and the boot depend on. */
+
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
@@ -21,12 +22,13 @@ import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-setti
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { unrepeatableError } from "../network/network-load.ts";
 import { planNetworkHandler } from "../network/plan-network-handler.ts";
-import { decideStoredRemoval } from "../objects/object-removal.ts";
+import { decideStoredRemoval, getRemovalEvidence } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { listStores, notifiesRemoteHandler, savesFiles } from "../restore/index.ts";
+import { prepareRevocation, selectOperations } from "../revocation/file-revocation.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -76,12 +78,14 @@ export async function checkGuardedPlan(
   const mayRemove = stored !== undefined && !request.forgets && endsManagement(decision, planned);
   if (mayRemove && decideStoredRemoval(kind, stored, data, planned).outcome !== "keep") {
     const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
-    const operate: Proposal["operate"] = (found) =>
-      buildDeleteOperations(kind, {
-        prior: applied,
-        found,
-        ownership: getStoredOwnership(data),
+    const evidence = getRemovalEvidence(kind, stored, data, planned);
+    const operate: Proposal["operate"] = async (found, step) => {
+      const revocation = await prepareRevocation(step, { prior, data, evidence }, "plan_removal");
+      return selectOperations(revocation, (spared) => {
+        const ownership = getStoredOwnership({ ...data, kept: [...(data.kept ?? []), ...spared] });
+        return buildDeleteOperations(kind, { prior: applied, found, ownership });
       });
+    };
     checks.push(
       check(request.login ?? getSshBlock(prior), {
         instance: prior,
@@ -99,7 +103,7 @@ export async function checkGuardedPlan(
       config,
     );
     const before = stored && withExplicitSettingsOnly(kind, stored, data);
-    const operate: Proposal["operate"] = (found) => {
+    const operate: Proposal["operate"] = async (found) => {
       if (!isWhollyKnown(config)) return undefined;
       const known = withoutUnknowns(object);
       return buildApplyOperations(kind, {
@@ -127,7 +131,10 @@ interface Proposal {
   readonly isRemoval?: boolean;
   readonly object: PlainObject;
   /** Returns the operations that the apply would run now, or undefined if they depend on unknown values. */
-  readonly operate: (found: ReadResult<unknown>) => readonly Operation[] | undefined;
+  readonly operate: (
+    found: ReadResult<unknown>,
+    step: GuardedStep,
+  ) => Promise<readonly Operation[] | undefined>;
 }
 
 type ProposalInRun = Proposal & { readonly hidesOutput: boolean; readonly mayFollow: boolean };
@@ -161,7 +168,7 @@ async function checkOnHost(
 ): Promise<GuardPlanResult> {
   const { context, session, kind } = step;
   if ((await findGuardedChange(step, object)) === undefined) return nothingToReport;
-  const operations = operate(await context.facts.read(session, kind, object, "plan_create"));
+  const operations = await operate(await context.facts.read(session, kind, object, "plan_create"), step);
   const hasOthers =
     mayFollow ||
     context.plannedChanges

@@ -6,14 +6,12 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { RunLogin } from "../../resources/framework/plan-context.ts";
 import { allGuards, type Guard } from "../../resources/index.ts";
-import { isWithin } from "../../values/host-path.ts";
+import { isWithin, normalizePath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { fillPath, isManagedPath } from "../../values/schema/attribute-flags.ts";
-import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
-import { Unknown } from "../../values/value.ts";
+import { listManagedPaths } from "../path-rule/list-managed-paths.ts";
 import { getRunContext } from "../plan/plan-check-result.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import { getGuardedPaths, mayBeGuarded, normalizePath } from "./guarded-paths.ts";
+import { getGuardedPaths, mayBeGuarded } from "./guarded-paths.ts";
 import { hasOwnPrediction, isMount } from "./kind-safeguards.ts";
 
 /** One step on one host. */
@@ -123,17 +121,6 @@ export function listStepPaths(
   listManagedPaths(kind.schema, object).forEach(add);
   for (const operation of operations) listWrittenPaths(operation).forEach(add);
   return [...paths];
-}
-
-/** Returns the known paths that an object's settings name or imply, even if the step removes them. */
-function listManagedPaths(schema: ResourceSchema, object: PlainObject): readonly string[] {
-  const named = attributeEntries(schema).flatMap(([name, attribute]) =>
-    isManagedPath(attribute) ? `{${name}}` : [],
-  );
-  return [...named, ...(schema.paths ?? [])].flatMap((pattern) => {
-    const pieces = fillPath(schema, pattern, (name) => object[name]);
-    return pieces === undefined || pieces.some((piece) => piece instanceof Unknown) ? [] : pieces.join("");
-  });
 }
 
 function listWrittenPaths(operation: Operation): readonly string[] {

@@ -10,14 +10,10 @@ import type { RunLogin } from "../../resources/framework/plan-context.ts";
 import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
 import { isGuardCandidate } from "../../resources/framework/sensitive-paths.ts";
 import { allGuards, buildGuardDefinitions, type GuardedPaths } from "../../resources/index.ts";
-import { isWithin } from "../../values/host-path.ts";
+import { isWithin, normalizePath } from "../../values/host-path.ts";
 import { memoizeByString } from "../../values/memoize.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { querySections } from "./query-sections.ts";
-
-/** Removes redundant slashes and dot segments from an absolute path. */
-export const normalizePath = (path: string): string =>
-  /^(?!\/)|\/(?:[./]|$)/.test(path) ? posix.normalize(path).replace(/(?<=.)\/$/, "") : path;
 
 /** Checks the part of {@link mayBeGuarded} that is the same on all hosts. Each step needs it several times per host. */
 const classifyPath = memoizeByString(4096, (path) => ({ isCandidate: isGuardCandidate(path) }));

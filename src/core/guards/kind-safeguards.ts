@@ -14,11 +14,11 @@ import { isAccessPath, isUnrestorablePath } from "../../resources/framework/sens
 import { isFileContent } from "../../resources/framework/text/file-content.ts";
 import type { BuiltInKindName } from "../../resources/index.ts";
 import { getDriftMode, listIgnoredSettings } from "../../revision/drift-policy.ts";
+import { normalizePath } from "../../values/host-path.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, isConfigurable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value-representation.ts";
-import { normalizePath } from "./guarded-paths.ts";
 import { findSafety } from "./safety-table.ts";
 
 const isTypeOf = (...names: BuiltInKindName[]) => {

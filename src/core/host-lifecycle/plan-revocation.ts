@@ -8,7 +8,7 @@ import { getSshBlock } from "../../host/login/index.ts";
 import { revokesExistingAccess } from "../../revision/plan-decision.ts";
 import { prependDiagnostics } from "../apply/apply-response.ts";
 import { describeStoredHost } from "../objects/describe-stored-host.ts";
-import { decideStoredRemoval } from "../objects/object-removal.ts";
+import { decideStoredRemoval, declaresGrants } from "../objects/object-removal.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -23,17 +23,21 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
   const { type, prior, priorPrivate, kept = [] } = request;
   const kind = context.kinds.get(type)!;
   if (kind.role === "action") return planResource(context, request);
-  if (kind.removal?.revokes === undefined) {
+  const stored = plainObject(prior);
+  const current = decodePrivate(kind.schema, priorPrivate);
+  const hasGrants = declaresGrants(kind, stored, current);
+  if (kind.removal?.revokes === undefined && !hasGrants) {
     // A destroy that has failed may have stored the keys of its own plan.
-    const isCurrent = kept.length === 0 && decodePrivate(kind.schema, priorPrivate).kept === undefined;
+    const isCurrent = kept.length === 0 && current.kept === undefined;
     const updated = isCurrent ? priorPrivate : updatePrivate(kind.schema, priorPrivate, { kept });
     return planResource(context, { ...request, priorPrivate: updated });
   }
-  const stored = plainObject(prior);
-  const data = { ...decodePrivate(kind.schema, priorPrivate), removalCause: undefined, kept: [] };
+  const data = { ...current, removalCause: undefined, kept: [] };
   const revokes = decideStoredRemoval(kind, stored, data).outcome === "revoke";
   const isStandalone = context.engine === "standalone";
-  const isOpen = revokes && !request.keepsAccess && (isStandalone || request.keepsAccess === undefined);
+  // The other plans show the cause, and the grants in a file that must stay.
+  const needsOtherPlans = isStandalone || request.keepsAccess === undefined || hasGrants;
+  const isOpen = revokes && !request.keepsAccess && needsOtherPlans;
   if (isOpen && context.engine !== "embedded") await context.walk.removals.waitForOtherPlans();
   const keepsAccess = request.keepsAccess ?? inferKeepsAccess(context, request);
   const response = await planResource(context, {

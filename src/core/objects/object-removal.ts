@@ -20,8 +20,9 @@ import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts
 import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { isNull, type Value } from "../../values/value.ts";
+import { isNull, objectValue, type Value } from "../../values/value.ts";
 import type { Change } from "../review/change.ts";
+import { listGrantFiles, mayHaveGrant } from "../revocation/grant-files.ts";
 import { decodePrivate, isAbandoned, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
@@ -84,6 +85,7 @@ export function getRemovalEvidence(
     keepsByDefault: kind.schema.attributes.on_remove?.default === "keep",
     created: hasObject ? classifyCreatedKeys(kind, prior, data) : "nothing",
     declaresAccess: hasObject && declaresAccess(kind, prior, data),
+    declaresGrants: hasObject && declaresGrants(kind, prior, data),
     claimant: includesKey(data.kept ?? [], ownObject) ? "shared" : undefined,
   };
 }
@@ -108,6 +110,13 @@ function classifyCreatedKeys(
 const declaresAccess = (kind: StepKind, prior: PlainObject, { created }: PrivateData): boolean =>
   !isDeclaredAbsent(prior) &&
   kind.removal?.revokes?.({ prior: withDefaults(kind, prior), ownership: { created, kept: [] } }) === true;
+
+/** Checks whether a step has declared grants in a file, unless its kind revokes access itself. */
+export function declaresGrants(kind: StepKind, prior: PlainObject, { applied }: PrivateData): boolean {
+  if (kind.removal?.revokes !== undefined) return false;
+  const declared = applied.size === 0 ? prior : { ...prior, ...plainObject(objectValue(applied)) };
+  return listGrantFiles(kind, declared).some(mayHaveGrant);
+}
 
 /** Decides on a removal without reading the host. See {@link getRemovalEvidence}. */
 export const decideStoredRemoval = (

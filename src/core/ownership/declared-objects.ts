@@ -75,13 +75,21 @@ export const changesId = ({ before, after }: Pick<Change, "before" | "after">): 
 export class DeclaredObjects {
   readonly #model = new HostModel<DeclaredStep>();
   readonly #pending: Change[];
+  readonly #all: Change[];
 
   constructor(changes: readonly Change[] = []) {
     this.#pending = [...changes];
+    this.#all = [...changes];
   }
 
   add(change: Change): void {
     this.#pending.push(change);
+    this.#all.push(change);
+  }
+
+  /** Returns the planned objects on the host of a stored one. */
+  listOnSameHost(stored: Change): readonly Change[] {
+    return this.#all.filter((other) => isOnSameHost(stored, other));
   }
 
   /** Finds the planned objects that still need a stored one. `counts` selects the changes that may keep something. */

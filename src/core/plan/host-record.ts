@@ -1,10 +1,12 @@
 /** @module Records the instances that a run has seen on one host. */
 
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Value } from "../../values/value.ts";
 import type { HostDeliveries } from "../later-edits/host-deliveries.ts";
 import { HostOwners, type RecordedInstance } from "../ownership/host-owners.ts";
+import type { ApplyRequest } from "../provider.ts";
 import { EarlierChanges } from "./earlier-changes.ts";
 
 interface StepObject {
@@ -23,6 +25,8 @@ export class HostRecord {
   readonly releasedDirectories = new Set<string>();
   /** The claim keys of the objects that a removal has created ahead of their own steps (rule X7). */
   readonly successors = new Set<string>();
+  /** The functions that continue the removals whose grants wait for another step, with the IDs of their objects. */
+  readonly deferredRemovals = new Map<(request: ApplyRequest) => Promise<readonly Diagnostic[]>, string>();
   /** The objects that stay missing, each with the held step that is the cause (rule D1). */
   readonly heldMissing: (StepObject & { readonly held: StepObject })[] = [];
   /** The steps with the drift mode `warn`. Their planned objects have the values that the hold keeps on the host. */

@@ -39,6 +39,8 @@ export interface PlanCheckResult {
   readonly successors?: readonly string[] | undefined;
   /** Set if the host shows that the removed object must stay. */
   readonly keeps?: Decision["keeps"];
+  /** Set if the host or the other steps show that a file only loses its grants. */
+  readonly revokes?: "grants";
   readonly leavesAccess?: Decision["leavesAccess"];
   /** The data that was read from the host about this resource. Undefined if nothing was read. */
   readonly facts?: unknown;

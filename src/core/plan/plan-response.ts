@@ -113,11 +113,11 @@ export async function buildPlanResponse(
       ...getObjectFindings(checkResult, fileDiffs),
       ...(besides.length === 0 ? {} : { besides }),
       ...getChangeFindings(checkResult),
+      ...(isUndone ? {} : getKeepDecision(context, kind, request, data, decision)),
       ...(removalResult && getRemovalFindings(removalResult, isUndone)),
       ...(deletesData && { deletesData }),
       ...(isIsolatedChange && { isIsolated: true }),
       ...(isRestored && { isRestored }),
-      ...(isUndone ? {} : getKeepDecision(context, kind, request, data, decision)),
     },
     diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
     requiresReplace: decision.requiresReplace,
@@ -171,10 +171,11 @@ const getChangeFindings = ({ besides, reach, covers, forecast }: PlanCheckResult
 
 /** Returns the fields of a decision that describe the removal of the prior object. */
 const getRemovalFindings = (
-  { keeps, leavesAccess, needsNoOperation, besides }: PlanCheckResult,
+  { keeps, revokes, leavesAccess, needsNoOperation, besides }: PlanCheckResult,
   isUndone: boolean,
 ) => ({
   ...(keeps && { keeps }),
+  ...(revokes && { revokes }),
   ...(leavesAccess?.length && { leavesAccess }),
   ...(needsNoOperation && !isUndone && { removesNothing: true as const }),
   ...(besides?.obstacles && { removalObstacles: besides.obstacles }),

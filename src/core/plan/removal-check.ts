@@ -10,11 +10,11 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { Ownership } from "../../resources/framework/ownership.ts";
-import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
+import { asDiagnostic, downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
-import { decideRemoval } from "../../revision/decide-removal.ts";
+import { decideRemoval, type RemovalFacts } from "../../revision/decide-removal.ts";
 import { type Decision, recreatesObject } from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -34,6 +34,7 @@ import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { attributeToRestore } from "../restore/index.ts";
+import { type FileRevocation, prepareRevocation } from "../revocation/file-revocation.ts";
 import { asReleased, decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -109,9 +110,16 @@ export async function checkRemoval(
       facts: { ...facts, needsNoOperation: forecast?.needsNoOperation },
     });
     if (informed.outcome === "keep" && !isKept) {
-      const notes = informed.reason === "packaged" ? [`belongs to the package ${facts.package}`] : [];
+      const notes = describeKeptFile(informed.reason, facts);
       return { diagnostics: [], keeps: informed.reason, leavesAccess, removalNotes: notes };
     }
+    const scope = { context, session, kind };
+    const revocation = await prepareRevocation(
+      scope,
+      { prior, data, evidence: { ...evidence, facts } },
+      "plan_removal",
+    );
+    if (revocation !== undefined) return describeRevocation(revocation, removalNotes);
     const mayRemoveDirectories = listDirectories(data.created).length > 0;
     // The apply first rolls back a removal that a killed run has not confirmed, and then repeats it.
     const isRepeated =
@@ -140,6 +148,21 @@ const toRemovalRequest = (decision: Decision, prior: Value, planned: Value): Rem
   isRecreated: recreatesObject(decision),
   isReplacedInPlace: decision.action === "replace" && !changesId({ before: prior, after: planned }),
 });
+
+const describeKeptFile = (reason: Decision["keeps"], facts: RemovalFacts): readonly string[] =>
+  reason === "packaged" ? [`belongs to the package ${facts.package}`] : [];
+
+/** Returns the result for a removal that edits its files. The other findings describe a deletion that does not happen. */
+function describeRevocation(revocation: FileRevocation, deletionNotes: readonly string[]): PlanCheckResult {
+  const { operations, alsoDeletes, isWaiting, notes, warnings } = revocation;
+  return {
+    diagnostics: warnings,
+    removalNotes: alsoDeletes ? [...notes, ...deletionNotes] : notes,
+    removalErrors: operations.filter((one) => one.do === "refuse").map(asDiagnostic),
+    needsNoOperation: operations.length === 0 && !alsoDeletes && !isWaiting,
+    ...(!alsoDeletes && !isWaiting && { revokes: "grants" }),
+  };
+}
 
 /** Returns a context in which the checks of one removal share their read, whose follow-up query can be slow. */
 function withOneRemovalRead(context: ProviderContext, own: object): ProviderContext {

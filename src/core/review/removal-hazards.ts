@@ -75,7 +75,7 @@ function findHolder(released: ReleasedObject, declared: DeclaredObjects): Declar
     removes === "no"
       ? released.isWhole && kinds.get(type)!.schema.attributes.on_remove?.default !== "keep"
       : !includesKey(settled, sharedAccount);
-  const sharesOnlyParts = successor?.shares === "entry" && parts.length > 0;
+  const sharesOnlyParts = successor?.shares === "entry" && (parts.length > 0 || settled.length > 0);
   if (deletesWhole && successor !== undefined && !sharesOnlyParts) return successor.step;
   const deleted = subtractKeys(parts, settled);
   return kept.find(({ key }) => includesKey(deleted, key))?.step;

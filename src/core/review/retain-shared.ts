@@ -40,6 +40,7 @@ import {
 import { decodePrivate, noPrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { Change } from "./change.ts";
+import { shareGrants } from "./share-grants.ts";
 import type { Verdict } from "./verdict.ts";
 
 /** Returns a verdict for each change that must keep something for another instance. */
@@ -72,9 +73,11 @@ export function decideVerdict(released: ReleasedObject, declared: DeclaredObject
   const byOthers = declared.release(released, (other) => !isItself(other) && isSelected(other));
   // An unselected instance only prevents the loss of files and data. The next complete run restores anything else.
   const byUnselected = declared.release(released, (other) => !isItself(other) && !isSelected(other));
-  const kept = uniqueKeys(
-    [...byOthers.kept, ...byUnselected.kept.filter(({ key }) => isPathKey(key))].map(({ key }) => key),
-  );
+  const grants = shareGrants(change, declared);
+  const kept = uniqueKeys([
+    ...[...byOthers.kept, ...byUnselected.kept.filter(({ key }) => isPathKey(key))].map(({ key }) => key),
+    ...grants.kept,
+  ]);
 
   if (removesObject(change) !== "no") {
     const byItself = declared.release(
@@ -85,7 +88,9 @@ export function decideVerdict(released: ReleasedObject, declared: DeclaredObject
     if (changeDeletesData(change)) releases.push(byUnselected);
     const successors = releases.flatMap(({ successor }) => successor ?? []);
     const successor = successors.find(({ shares }) => shares === "object") ?? successors[0];
-    if (successor !== undefined) {
+    // Another step that declares one entry must not keep the other grants alive.
+    const isPartlyShared = successor?.shares === "entry" && grants.hasUnshared;
+    if (successor !== undefined && !isPartlyShared) {
       const holder = successor.step.change;
       const claimant = getRetention(successor.shares === "contents", isItself(holder));
       const unclaimed = subtractKeys(released.parts, kept);

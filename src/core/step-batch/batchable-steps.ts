@@ -20,10 +20,10 @@ import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import type { GuardedChange, GuardedStep } from "../guards/find-guarded-change.ts";
 import { hasOwnRollback, isNetworkObject } from "../guards/kind-safeguards.ts";
 import { isFullySaved } from "../guards/protect-change.ts";
-
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { prepareForPipeline } from "../operations/pipeline-operations.ts";
+import { getHostRecord } from "../ownership/step-scope.ts";
 import { findRefusal } from "../path-rule/check-paths.ts";
 import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -106,6 +106,8 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   if (isTransaction && changesId && !hasOwnRollback(kind)) return undefined;
   try {
     const step = decodeStep(context, kind, request);
+    // Only a step that is applied alone continues a deferred removal.
+    if (getHostRecord(step).deferredRemovals.size > 0) return undefined;
     if (listOverwrittenStores(step, request.planned).length > 0) return undefined;
     return hasMoved(step) || isOnlyRecorded(step) || step.plannedData.isHeld ? undefined : step;
   } catch (error) {

@@ -239,6 +239,16 @@ export async function withIntactFlags(
   return Object.keys(reported).length === 0 ? object : { ...object, ...reported };
 }
 
+/** Adds the value of each secret form that is intact on the host, if the kind reads it. The result must never be stored or displayed. */
+export function withIntactSecrets(kind: StepKind, object: PlainObject, facts: unknown): PlainObject {
+  const values = listSecretForms(kind.schema.attributes).flatMap(({ name, intact }) => {
+    if (object[intact] !== true || typeof object[name] === "string") return [];
+    const secret = kind.read.secret!({ settings: withDefaults(kind, object), facts, setting: name });
+    return "candidates" in secret ? [[name, secret.candidates[0] ?? null]] : [];
+  });
+  return { ...object, ...Object.fromEntries(values) };
+}
+
 /** The number of values on the host that are compared with a stored hash. Each comparison takes about 30 ms. */
 const maxCandidates = 16;
 

@@ -79,7 +79,8 @@ export interface RemovalHooks<S, F, N extends string = never> {
   /**
    * Returns whether the step grants access that its removal must end (rule G4). The removal then calls `delete` even if the
    * object was adopted or is kept by default, unless `Ownership.keepsAccess` is set. For an object that is kept by default,
-   * `delete` must only end the access unless `on_remove` is `delete`. Default: false.
+   * `delete` must only end the access unless `on_remove` is `delete`. Without this hook, the core revokes the keys and rules
+   * that the step's claims declare in a file.
    * @internal
    */
   readonly revokes?: (request: Pick<DeleteRequest<S, F>, "prior" | "ownership">) => boolean;

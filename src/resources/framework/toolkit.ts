@@ -389,7 +389,7 @@ export {
   type NetworkService,
   networkServices,
 } from "./network-services.ts";
-export { listSensitivePaths } from "./sensitive-paths.ts";
+export { type GrantFormat, listSensitivePaths } from "./sensitive-paths.ts";
 export type { AnsibleRequest } from "../../host/shell/ansible-request.ts";
 export { combinedInputs } from "./local-file.ts";
 export { type AnsibleOutcome, describeAnsibleFailure, parseAnsibleResult } from "./ansible-result.ts";

@@ -1,4 +1,5 @@
 /** @module Selects the changes that a reviewer must not miss. */
+
 import {
   describeDataLoss,
   grantsAccess,
@@ -10,6 +11,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, changesHost, classifyEffect, leavesAccess } from "../../../engine/json/index.ts";
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
+import { revokesInPlace } from "../../../revision/decide-removal.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { getRevocation } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../values/nested-values.ts";
@@ -38,7 +40,7 @@ export function classifyRisk(change: PlannedChange): Risk | undefined {
   if (scriptedEffects.has(effect) && hasCheckScript(change.type, change.after)) return "command";
   if (!changesHost(change)) return leavesAccess(change) ? "remaining_access" : undefined;
   if (effect === "runs") return classifyRun(change);
-  if (effect === "removed" && getRevocation(change.decision) === "account") return "access";
+  if (effect === "removed" && revokesInPlace(getRevocation(change.decision))) return "access";
   if (effect === "removed" || describeDataLoss(change) !== undefined) return "deletion";
   if (grantsAccess(change.type, change.after)) return "access";
   const { keeps, removesNothing, besides = [], existing = change.before } = change.decision;

@@ -8,6 +8,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, explainReasons, leavesAccess } from "../../../engine/json/index.ts";
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
+import { revokesInPlace } from "../../../revision/decide-removal.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
 import { generatedSettings } from "../../../revision/generated-settings.ts";
@@ -233,7 +234,7 @@ const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
  * `is removed if it is empty`.
  */
 function describeRemoval({ type, before, decision }: PlannedChange, be: string, why: string): string {
-  if (getRevocation(decision) === "account")
+  if (revokesInPlace(getRevocation(decision)))
     return `${withReason(`${be} removed from the state`, why)}, but stays on the host`;
   const phrase = getKindPhrase(type, "removal", before);
   if (phrase === undefined) return withReason(`${be} removed`, why);

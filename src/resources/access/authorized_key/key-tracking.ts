@@ -5,6 +5,8 @@
 
 import type { Key, Ownership, Stored } from "../../framework/index.ts";
 import { includesKey, listPartNames, pathKey } from "../../framework/index.ts";
+import { createGrantMatcher } from "../grants/grant-key.ts";
+import { parseKeyStatement } from "../grants/parse-grant-file.ts";
 import { formatKeyLine, getKeyFingerprint, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { findDeclaredEntries, formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
@@ -55,9 +57,13 @@ export function withoutKeptKeys(prior: AuthorizedKeyStepValues, { kept }: Owners
     kept.filter((key) => includesKey(files, key.slice(0, -1))),
     "key",
   );
+  const isInOtherStep = createGrantMatcher(kept);
+  const isKept = (key: SshPublicKeyLine) =>
+    fingerprints.includes(getKeyFingerprint(key)) ||
+    isInOtherStep(parseKeyStatement(Buffer.from(formatKeyLine(key)).toString("latin1")));
   return withKeys(
     prior,
-    listGrantedKeys(prior).filter((key) => !fingerprints.includes(getKeyFingerprint(key))),
+    listGrantedKeys(prior).filter((key) => !isKept(key)),
   );
 }
 

@@ -2,6 +2,7 @@
 
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { getFields } from "../../../values/nested-values.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { fillPath } from "../../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
@@ -24,6 +25,19 @@ const contentAttributes = new Set([
 
 /** Checks whether an attribute reports the content of a step's file, a part of that content or its hash. */
 export const isFileContent = (name: string): boolean => contentAttributes.has(name);
+
+/** Returns the generated text, the local file and the SHA-256 of a step's whole file, as far as its settings have them. */
+export function getContentOrigin({
+  rendered,
+  source,
+  sha256,
+}: PlainObject): Record<"text" | "localPath" | "digest", string | undefined> {
+  const asString = (value: unknown) => (typeof value === "string" ? value : undefined);
+  return { text: asString(rendered), localPath: asString(source), digest: asString(sha256) };
+}
+
+/** Checks whether a step overwrites its file, instead of renaming a new one. */
+export const writesInPlace = (object: PlainObject): boolean => object.unsafe_write === true;
 
 /** Checks whether the output of a step's `validate` command could quote a secret from another part of the file. */
 export const hidesValidationOutput = (object: Value): boolean =>
