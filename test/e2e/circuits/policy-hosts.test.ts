@@ -177,8 +177,7 @@ describeLab("the ready-made circuits", { timeout: 900_000 }, () => {
       await host().must("systemctl start mariadb");
 
       project.configure(body.replace('host = "localhost"', 'host = "%"'));
-      const [, drop] = /(DROP USER \S+;)/.exec((await project.apply()).replace(/[\s│]+/g, " ")) ?? [];
-      await host().must("mariadb", drop);
+      await project.apply();
       await check(probes);
 
       project.configure(body.replace("memory_limit", "memory_limt"));

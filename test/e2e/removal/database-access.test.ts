@@ -73,6 +73,31 @@ describeLab("removal of database access", { timeout: 300_000 }, () => {
     expect(await succeeds(server.logIn("waiting"))).toBe(false);
   });
 
+  test("a new host drops a created MariaDB account, unless it is a definer", async () => {
+    const definitions = {
+      viewer: "VIEW kept.v AS SELECT 1",
+      triggerer: "TRIGGER kept.g BEFORE INSERT ON kept.t FOR EACH ROW SET @a = 1",
+      caller: "PROCEDURE kept.p() DO 1",
+      scheduler: "EVENT kept.e ON SCHEDULE EVERY 1 DAY DO DO 1",
+    };
+    const names = ["mover", "settler", ...Object.keys(definitions)];
+    const declareFor = (host: string): Steps =>
+      Object.fromEntries(
+        names.map((name) => [name, ["mysql_user", `name = "${name}"; host = "${host}"; password = "word"`]]),
+      );
+    await must(mysql("CREATE DATABASE kept; CREATE TABLE kept.t (a INT); CREATE USER settler@localhost"));
+    const { run } = createStepRunner(lab);
+    await run(declareFor("localhost"), apply);
+    for (const [name, definition] of Object.entries(definitions))
+      await must(mysql(`CREATE DEFINER = ${name}@localhost ${definition}`));
+
+    await run(declareFor("%"), apply);
+    await run(declareFor("%"), "plan -detailed-exitcode");
+    expect(await must("mysql -umover -pword -Ne 'SELECT CURRENT_USER()'")).toBe("mover@%");
+    const local = await must(mysql("SELECT User FROM mysql.user WHERE Host = 'localhost'"));
+    expect(names.filter((name) => !local.split("\n").includes(name))).toEqual(["mover"]);
+  });
+
   test("an adopted role leaves only the groups that its step listed", async () => {
     await must(psql("CREATE ROLE listed IN ROLE pg_monitor; CREATE ROLE unlisted IN ROLE pg_monitor"));
     const { run } = createStepRunner(lab);

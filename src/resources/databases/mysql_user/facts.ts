@@ -4,15 +4,9 @@
 
 import { definiteValue, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { defineSqlQuery } from "../shared/client.ts";
-import {
-  getAccountHost,
-  groupRowsByTag,
-  mysql,
-  parseColumns,
-  quoteLiteral,
-  selectByDialect,
-} from "../shared/mysql.ts";
+import { getAccountHost, groupRowsByTag, mysql, quoteLiteral, selectByDialect } from "../shared/mysql.ts";
 import { loginSettingNames } from "../shared/settings.ts";
+import { markedCondition } from "./removal-mark.ts";
 import type { AccountSettings } from "./schema.ts";
 
 export interface UserFacts {
@@ -39,17 +33,24 @@ export interface UserFacts {
    * connects with, and is used to prevent a lockout.
    */
   readonly ownLogin?: "password" | "socket";
+  /**
+   * The hosts of the accounts with the same name that a removal has locked, and that are the definer of nothing. It is
+   * only read if the account does not exist.
+   */
+  readonly formerHosts?: readonly string[];
 }
 
 const globalPriv = "(SELECT Priv FROM mysql.global_priv p WHERE p.User = u.User AND p.Host = u.Host)";
 
+const isLocked = selectByDialect({
+  mysql: "account_locked = 'Y'",
+  mariadb: `JSON_CONTAINS(${globalPriv}, 'true', '$.account_locked')`,
+});
+
 const columns = [
   "plugin",
   "HEX(authentication_string)",
-  selectByDialect({
-    mysql: "account_locked = 'Y'",
-    mariadb: `JSON_CONTAINS(${globalPriv}, 'true', '$.account_locked')`,
-  }),
+  isLocked,
   "ssl_type <> ''",
   "max_user_connections",
   "HEX(CURRENT_USER()) = HEX(CONCAT(User, '@', Host))",
@@ -57,6 +58,26 @@ const columns = [
   selectByDialect({ mysql: "0", mariadb: `LOCATE('unix_socket', ${globalPriv}) > 0` }),
   "max_connections",
 ];
+
+/** `information_schema` omits the objects on which the login has no privilege. */
+const seesAllDefiners = `EXISTS (SELECT 1 FROM mysql.user me WHERE HEX(CURRENT_USER()) = HEX(CONCAT(me.User, '@', me.Host))
+AND me.Select_priv = 'Y' AND me.Trigger_priv = 'Y' AND me.Event_priv = 'Y')`;
+
+const isDefiner = ["VIEWS", "TRIGGERS", "ROUTINES", "EVENTS"]
+  .map(
+    (table) =>
+      `EXISTS (SELECT 1 FROM information_schema.${table} WHERE HEX(DEFINER) = HEX(CONCAT(u.User, '@', u.Host)))`,
+  )
+  .join(" OR ");
+
+/** The definers are in the select list, so that the server scans its objects only if it has a marked account. */
+function buildQuery(subject: MysqlUserQueryKey): string {
+  const name = quoteLiteral(subject.name);
+  const isOwn = `User = ${name} AND Host = ${quoteLiteral(getAccountHost(subject))}`;
+  return `SELECT 'account', ${columns.join(", ")} FROM mysql.user u WHERE ${isOwn};
+SELECT 'former', Host, ${seesAllDefiners} AND NOT (${isDefiner}) FROM mysql.user u
+WHERE User = ${name} AND ${markedCondition} AND ${isLocked} AND NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${isOwn});`;
+}
 
 /**
  * Checks whether the client connects through a Unix socket. This includes connections to `localhost` without a port.
@@ -86,11 +107,13 @@ SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
       usesTls: tagged("Ssl_cipher").flat().some(Boolean),
     };
   },
-  each: (subject: MysqlUserQueryKey) =>
-    `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${quoteLiteral(subject.name)} AND Host = ${quoteLiteral(getAccountHost(subject))};`,
-  parse([row], server, subject): UserFacts {
-    if (row === undefined) return server;
-    const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket, hourlyLimit] = parseColumns(row);
+  each: buildQuery,
+  parse(rows, server, subject): UserFacts {
+    const tagged = groupRowsByTag(rows);
+    const [row] = tagged("account");
+    const formerHosts = tagged("former").flatMap(([host = "", isUnused]) => (isUnused === "1" ? [host] : []));
+    if (row === undefined) return { ...server, formerHosts };
+    const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket, hourlyLimit] = row;
     const isBySocket = hasSocket === "1" && connectsToSocket(subject);
     return {
       ...server,

@@ -10,7 +10,7 @@ const mariadb = ["dialect\tmariadb", "plugin\tmysql_native_password", "plugin\tu
 /** The hash of "mypass", from the MySQL manual's section on password hashing. */
 const hash = "*6C8989366EAF75BB670AD8EA7A7FC1176A95CEF4";
 const existing = (isOwnLogin: 0 | 1) => [
-  `mysql_native_password\t${Buffer.from(hash).toString("hex")}\t0\t0\t0\t${isOwnLogin}\t0`,
+  `account\tmysql_native_password\t${Buffer.from(hash).toString("hex")}\t0\t0\t0\t${isOwnLogin}\t0`,
 ];
 const apply = (settings: PlainObject, rows: readonly string[]) =>
   sqlText(
@@ -34,4 +34,12 @@ test.each<[string, PlainObject, readonly string[], string]>([
 
 test("does not set the password if the account already has its hash", () => {
   expect(apply({ password: "mypass" }, existing(0))).toBe("");
+});
+
+test("drops the locked accounts with the name of a new one, unless they are definers", () => {
+  const sql = apply({ host: "%", password: "mypass" }, ["former\tlocalhost\t1", "former\tdb1\t0"]);
+  expect(sql.match(/(?:CREATE|DROP) USER [^\s;]+/g)).toEqual([
+    "CREATE USER 'wiki'@'%'",
+    "DROP USER 'wiki'@'localhost'",
+  ]);
 });

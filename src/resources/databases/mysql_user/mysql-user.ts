@@ -44,7 +44,8 @@ import { isPasswordUnchanged } from "../shared/password.ts";
 import { createServerIdHooks, lockoutError, planServerDefaults } from "../shared/settings.ts";
 import { connectsToSocket, type MysqlUserQueryKey, type UserFacts, userFacts } from "./facts.ts";
 import { hashPassword, nativePlugin } from "./password-hash.ts";
-import { accountRemoval, buildMarkOption, isMarked, lockAccount } from "./removal.ts";
+import { accountRemoval, lockAccount } from "./removal.ts";
+import { buildMarkOption, isMarked } from "./removal-mark.ts";
 import { type AccountSettings, accountSettings } from "./schema.ts";
 
 type PlannedMysqlAccount = Planned<AccountSettings>;
@@ -78,6 +79,8 @@ export const mysqlUserKind = defineStep({
       ["name", "host"],
       (settings) => `${settings.name}@${getAccountHost(settings)}`,
     ),
+    // Creating an account can drop another one with its name.
+    lock: ({ settings }) => `mysql_user ${settings.name}`,
     claims: ({ settings, realNames }) =>
       claimOnServer(
         settings,
@@ -106,6 +109,10 @@ export const mysqlUserKind = defineStep({
       meetsPreconditions && !isDropped(planned) ? warnAboutPasswordLogging(planned, facts) : [],
     sideEffects({ planned, facts }) {
       if (isDropped(planned)) return facts.user && { text: ["drops the account"] };
+      if (facts.formerHosts?.length)
+        return {
+          text: facts.formerHosts.map((host) => `deletes the locked account with this name at ${host}`),
+        };
       return isMarked(facts) && planned.locked !== true ? { text: [restoredLoginText] } : undefined;
     },
   },
@@ -276,6 +283,9 @@ function createOrAlter({
     if (!isSet)
       statements.unshift(`SET PASSWORD FOR ${name} = ${buildPasswordExpression(plugin, password, facts)};`);
   }
+  // A locked account would still match the logins from its host, and refuse them.
+  for (const host of facts.formerHosts ?? [])
+    statements.push(`DROP USER ${quoteAccount(desired.name, { host })};`);
   if (statements.length > 0 && mayLogPassword(desired, facts)) statements.unshift(disableQueryLogs);
   return executeSql(mysql, desired, `${user ? "alter" : "create"} the account`, statements);
 }

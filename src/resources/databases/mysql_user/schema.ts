@@ -44,6 +44,6 @@ export const accountSettings = {
   on_remove: {
     ...onRemoveKeepByDefault("the account is dropped"),
     description:
-      "The action on the host when the step is removed. By default, the account stays, and is locked if Conn3x created it and does not connect with it. Conn3x adds 2,000,000,000 to its `MAX_CONNECTIONS_PER_HOUR` as a mark, so that a later step unlocks it. Open sessions continue. With `keep`, the host is not changed. With `delete`, the account is dropped.",
+      "The action on the host when the step is removed. By default, the account stays, and is locked if Conn3x created it and does not connect with it. Conn3x adds 2,000,000,000 to its `MAX_CONNECTIONS_PER_HOUR` as a mark, so that a later step unlocks it. A step that creates the same name for another `host` drops it, unless it is the definer of a view, trigger, routine or event. Open sessions continue. With `keep`, the host is not changed. With `delete`, the account is dropped.",
   },
 };
