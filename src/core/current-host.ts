@@ -20,9 +20,10 @@ import { planDisabling, recordSuccessor } from "./plan/plan-disabling.ts";
 import { planResource } from "./plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "./provider.ts";
 import { findSession, type ProviderContext } from "./provider-context.ts";
+import { formatInstallation } from "./read/machine-registry.ts";
 import { expectCheck } from "./read/query-ansible.ts";
 import { decodePlanned, extractRemovedPrivateData, updatePrivate } from "./stored/planned-private-data.ts";
-import type { AbandonReason } from "./stored/private-data.ts";
+import { type AbandonReason, decodePrivate } from "./stored/private-data.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export function planOnCurrentHost(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
@@ -48,21 +49,34 @@ export function planOnCurrentHost(context: ProviderContext, request: PlanRequest
   });
 }
 
-/** Adds `Decision.machine` to the result of a plan. */
+/** Adds the identity of the machine to the decision of a plan. */
 async function withMachine(
   context: ProviderContext,
   { type, prior, config, priorPrivate, login, forgets }: PlanRequest,
   planning: Promise<PlanResponse>,
 ): Promise<PlanResponse> {
   const response = await planning;
-  if (context.kinds.get(type)!.role === "action") return response;
+  const kind = context.kinds.get(type)!;
+  if (kind.role === "action") return response;
   if (isNull(config) && (forgets || isOnForgottenHost(context, prior))) return response;
   const ssh = isNull(config)
     ? (login ?? getCurrentLogin(context, type, prior, priorPrivate) ?? getSshBlock(prior))
     : getSshBlock(config);
   const session = findSession(context, ssh);
-  const machine = session && (await context.machines.findRunningId(session));
-  return machine ? { ...response, decision: { ...response.decision, machine } } : response;
+  if (session === undefined) return response;
+  const machine = await context.machines.findRunningId(session);
+  const found = await context.machines.findId(session);
+  const isUnidentified = isNull(config) && found === undefined && response.decision.keeps === undefined;
+  const stored = isUnidentified ? decodePrivate(kind.schema, priorPrivate).machine : undefined;
+  const installation = formatInstallation(session, isNull(prior) ? found : stored);
+  if (!machine && !installation && !isUnidentified) return response;
+  const decision = {
+    ...response.decision,
+    ...(machine && { machine }),
+    ...(installation && { installation }),
+    ...(isUnidentified && { isUnidentified }),
+  };
+  return { ...response, decision };
 }
 
 function planOnConfiguredMachine(context: ProviderContext, original: PlanRequest): Promise<PlanResponse> {

@@ -68,7 +68,7 @@ export { type Change, mergeRealNames } from "./review/change.ts";
 export { describeObject } from "./review/describe-object.ts";
 export { omitClaimedWarnings } from "./review/omit-claimed-warnings.ts";
 export { identifyAction, identifyMachine, identifyObject, identifyRun } from "./objects/work-identity.ts";
-export { createAliasSearch, hostAliasError } from "./review/host-aliases.ts";
+export { createAliasSearch, hostAliasError, listMachineIds } from "./review/host-aliases.ts";
 export { createHostChangeCheck } from "./review/host-changes.ts";
 export { createRepeatedRunCheck } from "./review/repeated-runs.ts";
 export { PartialView } from "./review/partial-view.ts";

@@ -196,6 +196,10 @@ export interface Decision {
   readonly isIsolated?: true;
   /** Identifies the running machine at all of its addresses, if the plan has queried it and may need it (rule C26). */
   readonly machine?: string;
+  /** Set for a deletion if the machine at the stored address has not reported its identity (rule C26). */
+  readonly isUnidentified?: true;
+  /** Identifies a machine across reboots. It is read for a creation, and comes from the state if {@link isUnidentified} is set. */
+  readonly installation?: string;
   /** Set if the last change of the step was restored after its handler failed (rule C24). That explains its drift. */
   readonly isRestored?: true;
   /** The findings on whether a handler runs. Read them with `decideHandlerRun`. */

@@ -653,6 +653,7 @@ export const diagnosticCodes: readonly string[] = [
   "removal-weakens-host",
   "removal-widens-access",
   "removed-host-forgotten",
+  "removed-host-unidentified",
   "removed-host-unreachable",
   "removed-object-still-declared",
   "renamed-step-would-run-again",

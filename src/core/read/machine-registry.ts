@@ -38,6 +38,8 @@ export interface MachineRegistry {
    * @returns undefined if the host cannot be read
    */
   getId(session: ReadOnlySession): Promise<MachineId | undefined>;
+  /** Returns the result of an earlier {@link getId}, or undefined if it has failed. It starts no query. */
+  findId(session: ReadOnlySession): Promise<MachineId | undefined>;
   /** Returns `Decision.machine` for a session whose machine has been queried. It starts no query. */
   findRunningId(session: ReadOnlySession): Promise<string | undefined>;
   /** Checks whether any machine has responded at two addresses. */
@@ -137,6 +139,7 @@ export function createMachineRegistry(): MachineRegistry {
     return identity;
   };
   const tryGetIdentity = (session: ReadOnlySession) => getIdentity(session).catch(() => undefined);
+  const findIdentity = (session: ReadOnlySession) => identities.get(session)?.catch(() => undefined);
   const findConnectionFailure = (session: ReadOnlySession) =>
     getIdentity(session).then(
       () => undefined,
@@ -163,14 +166,8 @@ export function createMachineRegistry(): MachineRegistry {
   return {
     register,
     getId: async (session) => (await tryGetIdentity(session))?.machine,
-    async findRunningId(session) {
-      // A command such as `chroot` can reach separate file systems that share all identifiers.
-      const { transport, execCommand, address, port } = session.login;
-      if (transport === "local" || execCommand !== undefined || !identities.has(session)) return undefined;
-      const running = (await tryGetIdentity(session))?.running;
-      // Each loopback port counts as a host of its own, as in `isSameAddress`.
-      return running && isLoopback(address) ? `${running}:${port}` : running;
-    },
+    findId: async (session) => (await findIdentity(session))?.machine,
+    findRunningId: async (session) => qualifyMachine(session, (await findIdentity(session))?.running),
     hasAliases: () => hasAliases,
     getChangeRecords: (session) => latest.get(session)?.changeRecords ?? noChangeRecords,
     getRestoreMarkers: (session) => latest.get(session)?.restoreMarkers ?? [],
@@ -204,6 +201,23 @@ export function createMachineRegistry(): MachineRegistry {
     skipBecomeCheck: (session) => void escalated.add(session),
     hostsWithNewKeys: new Set(),
   };
+}
+
+/** Returns `Decision.installation` for the machine behind a session, or undefined if it has no ID and no host key. */
+export function formatInstallation(
+  session: ReadOnlySession,
+  machine: MachineId | undefined,
+): string | undefined {
+  const { id = "", hostKey = "" } = machine ?? {};
+  return id === "" && hostKey === "" ? undefined : qualifyMachine(session, `${id} ${hostKey}`);
+}
+
+/** Makes an identifier comparable between addresses. Returns undefined if it cannot be compared. */
+function qualifyMachine({ login }: ReadOnlySession, identifier: string | undefined): string | undefined {
+  // A command such as `chroot` can reach separate file systems that share all identifiers.
+  if (login.transport === "local" || login.execCommand !== undefined) return undefined;
+  // Each loopback port counts as a host of its own, as in `isSameAddress`.
+  return identifier && isLoopback(login.address) ? `${identifier}:${login.port}` : identifier;
 }
 
 async function queryIdentity(session: ReadOnlySession): Promise<MachineIdentity> {

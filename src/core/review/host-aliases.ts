@@ -16,20 +16,25 @@ type MachineChange = Pick<Change, "type" | "decision" | "before" | "after"> & {
   readonly circuit?: string | undefined;
 };
 
+/** Returns the identifiers by which {@link createAliasSearch} compares the machine of a change. */
+export const listMachineIds = ({ decision }: Pick<MachineChange, "decision">): readonly string[] =>
+  [decision.machine, decision.installation].filter((id) => id !== undefined);
+
 /** Returns a function to call for each change of a plan, in any order. It returns the pair that the change completes. */
 export function createAliasSearch<T extends MachineChange>(): (
   change: T,
 ) => { readonly removed: T; readonly declared: T } | undefined {
   const seen = new Map<string, Map<string | undefined, T>>();
   return (change) => {
-    const { action, machine } = change.decision;
-    if (machine === undefined) return undefined;
-    const isRemoved = action === "delete";
+    const machines = listMachineIds(change);
+    if (machines.length === 0) return undefined;
+    const isRemoved = change.decision.action === "delete";
     const object = unmarkDeep(isRemoved ? change.before : change.after).value;
     const endpoint = getEndpoint(getSshBlock(object));
-    for (const name of listComparedNames(change, object)) {
-      const own = `${isRemoved} ${machine} ${name}`;
-      const opposite = `${!isRemoved} ${machine} ${name}`;
+    const names = listComparedNames(change, object);
+    for (const key of machines.flatMap((machine) => names.map((name) => `${machine} ${name}`))) {
+      const own = `${isRemoved} ${key}`;
+      const opposite = `${!isRemoved} ${key}`;
       seen.getOrInsertComputed(own, () => new Map()).set(endpoint, change);
       for (const [address, other] of seen.get(opposite) ?? [])
         if (address !== endpoint)

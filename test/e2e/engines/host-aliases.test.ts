@@ -31,7 +31,8 @@ describeLab("a machine with two addresses", () => {
       );
       return `hosts = { ${entries.join(", ")} }${renderLogin(lab.lab)}\n`;
     };
-    return { host, other, render };
+    const dropAlias = () => host.must(`ip addr del ${alias}/24 dev ${device}`);
+    return { host, other, render, dropAlias };
   }
 
   test.each(listRunners("embedded", "cli", "plain"))(
@@ -61,6 +62,20 @@ describeLab("a machine with two addresses", () => {
         "",
         "x",
       ]);
+    },
+  );
+
+  test.each(listRunners("embedded", "cli", "plain"))(
+    "recognises a renamed machine that has left its old address ($title)",
+    async (runner) => {
+      const [{ host, render, dropAlias }, project] = [await setUp(), createProject(runner)];
+      await project.configure(render("new"), { steps: steps + command });
+      await project.converge();
+      await dropAlias();
+      await project.configure(render("old"), { steps: steps + command });
+      const { status, output } = await project.run(["apply", "-auto-approve"]);
+      expect([status, await host.must("cat /srv/log")], output).toEqual([1, "migrated\n"]);
+      expect(output).toContain("is on the same machine under another address");
     },
   );
 

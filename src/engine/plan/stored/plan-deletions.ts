@@ -169,7 +169,7 @@ export const isChangeOnGoneHost = ({
   reasons.some(({ kind }) => kind === "host_removed" || kind === "removed");
 
 /** Returns the next step for a removed host whose objects cannot be destroyed. It also works for a deleted circuit. */
-export const goneHostAdvice = ({ host }: InstanceIdentity): string =>
+export const goneHostAdvice = ({ host }: Pick<InstanceIdentity, "host">): string =>
   `If ${host} no longer exists, set the environment variable CONN3X_FORGET_HOSTS to its address and apply again. Otherwise, restore access to it first.`;
 
 /** Returns the warning for an object that cannot be read from a host that was removed from the configuration. */
