@@ -13,10 +13,9 @@ import {
   detectApplyPhase,
   detectDestroy,
   detectValidation,
-  isApplyCommand,
   isApplyingFile,
 } from "./adapters/engine-command.ts";
-import { createGroupCheck } from "./adapters/group-check.ts";
+import { withGroupCheck } from "./adapters/group-check.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
 import { withLostRunCheck } from "./adapters/lost-run-check.ts";
 import { withPlanCheck } from "./adapters/plan-check.ts";
@@ -40,7 +39,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   withDeferredFacts,
   // The review precedes the warnings, so that a run that it refuses is not announced.
   withPlanReview,
-  (provider) => withPlanCheck(provider, isApplyCommand, createGroupCheck),
+  withGroupCheck,
   (provider) => withPlanCheck(provider, isApplyingFile, createSettingsCheck),
   (provider) => withPlanCheck(provider, isApplyingFile, createRolloutCheck),
   withUnavailableHostCheck,

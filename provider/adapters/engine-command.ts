@@ -24,8 +24,18 @@ export const detectDestroy = (): boolean => isDestroyCommand(getEngineArguments(
 /** Checks whether an engine command destroys its resources. The parameters are those of {@link classifyCommand}. */
 export function isDestroyCommand(args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
   const command = findCommand(args);
-  const all = [...args, environment.TF_CLI_ARGS, environment[`TF_CLI_ARGS_${command}`]].join(" ");
-  return command === "destroy" || command === "test" || /(?:^|\s)--?destroy(?:=true)?(?:\s|$)/.test(all);
+  return command === "destroy" || command === "test" || hasFlag("destroy", args, environment);
+}
+
+/** Checks whether the engine that started this process only refreshes the state. */
+export function detectRefreshOnly(): boolean {
+  const args = getEngineArguments();
+  return findCommand(args) === "refresh" || hasFlag("refresh-only", args, process.env);
+}
+
+function hasFlag(name: string, args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
+  const all = [...args, environment.TF_CLI_ARGS, environment[`TF_CLI_ARGS_${findCommand(args)}`]].join(" ");
+  return new RegExp(`(?:^|\\s)--?${name}(?:=true)?(?:\\s|$)`).test(all);
 }
 
 /**

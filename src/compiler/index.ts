@@ -85,6 +85,8 @@ export { getReferencePath } from "./declare/reference-list.ts";
 export { readBody, readSingleBlock } from "./declare/body-reader.ts";
 export { formatFileAndLine } from "./declare/labels.ts";
 export { readLiteralBoolean, readLiteralString } from "./declare/literal-arguments.ts";
+export { getLocalValues } from "./check/provider-dependency.ts";
+export { listFilteredCollections } from "./hosts/circuit-groups.ts";
 export { literalKey, literalString } from "./hosts/literal-expressions.ts";
 export {
   collectBodyExpressions,

@@ -139,8 +139,6 @@ export interface Circuit extends AnalyzerAnnotations {
   readonly rollout: Rollout | undefined;
   /** Set if the circuit has a `maintenance` block with a `before` action. */
   readonly drainsHosts?: true;
-  /** The groups that the circuit tests and that its static inventory has. See `buildGroupUsage`. */
-  readonly groupUsage?: Expression | undefined;
   /**
    * The execution order. With `step` (the default), a step starts once the previous step has finished on every host.
    * With `host`, hosts do not wait for each other.

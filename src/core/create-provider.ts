@@ -44,6 +44,7 @@ import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
+import { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { maskRequest } from "./hosts/mask-request.ts";
@@ -161,6 +162,7 @@ export function createProvider({
     if (kind === undefined) throw new DisplayableError(`unknown resource type ${type}`);
     return kind;
   };
+  const storedGroups = new StoredGroups();
   const upgradeState = createStateUpgrader();
   const secrets = createSecretMasker(sessions, engine !== "embedded");
   const validate = (schema: BlockSchema, config: Value, diagnostics: readonly Diagnostic[]) =>
@@ -184,7 +186,8 @@ export function createProvider({
         addCopyReports(context, copyReports, response),
       );
       const diagnostics = advised.diagnostics.map(withoutFailureCause);
-      return masks.response({ ...advised, diagnostics }, [response.state]);
+      const recorded = storedGroups.record(getKind(type), advised, request.instance?.host);
+      return masks.response({ ...recorded, diagnostics }, [response.state]);
     };
     const prepared: ApplyRequest = {
       ...request,
@@ -208,6 +211,7 @@ export function createProvider({
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {
     ephemeral,
+    storedGroups,
     schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
     problems,
     maskInMessages: secrets.registerStrings,
@@ -229,6 +233,7 @@ export function createProvider({
       }
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       context.walk = new EngineWalk(getApplyPhase);
+      storedGroups.configure(config);
       context.localTrees.clear();
       context.ansibleScans.clear();
       return [...checkProviderEnvironment(process.env), ...checkCopyLimits(config)];
@@ -255,7 +260,9 @@ export function createProvider({
       const { type, current, sensitivePaths, login } = request;
       const masks = maskRequest(secrets, getKind(type).schema, [[current, sensitivePaths]]);
       const read = await refreshWithLateRemovals(context, request, track(refreshInstance(context, request)));
-      return masks.response(withFreezeWarning(context, read, current, login));
+      storedGroups.compare(request.private, login ?? getSshBlock(current), request.host);
+      const recorded = storedGroups.record(getKind(type), read, request.host);
+      return masks.response(withFreezeWarning(context, recorded, current, login));
     },
     async readFreeze(login, isFresh) {
       const session = findSession(context, login);
@@ -273,6 +280,8 @@ export function createProvider({
       const { type, config, prior, sensitivePaths } = request;
       const masks = maskRequest(secrets, getKind(type).schema, [[config, sensitivePaths], [prior]]);
       if (!isNull(config)) recordConfigured(context, prior);
+      // With `-refresh=false`, no read has compared the groups.
+      storedGroups.compare(request.priorPrivate, getSshBlock(prior));
       const planning = planOnCurrentHost(context, request);
       const response = await (isNull(config) ? planning : track(planning));
       return masks.response(withFreezeWarning(context, response, config), [response.planned]);

@@ -58,6 +58,8 @@ export { isUnreachable } from "./hosts/query-host.ts";
 export { getResourceIdentity } from "./import/resource-identity.ts";
 export { formatIdentityImportId, parseCircuitImportId, parseHostlessImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";
+export type { StoredGroups } from "./host-lifecycle/stored-groups.ts";
+export { deletesFromHost } from "./objects/object-removal.ts";
 export { privateDataForDelete } from "./stored/planned-private-data.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { newerStateError, outdatedStateError, upgradeState } from "./stored/upgrade-state.ts";

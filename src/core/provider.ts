@@ -26,6 +26,7 @@ import type { StepIdentity } from "../values/step-name.ts";
 import type { Value } from "../values/value.ts";
 import type { AppliedInstance, ApplyMemory } from "./apply/apply-memory.ts";
 import type { EphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
+import type { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 import type { IdentitySchema } from "./import/resource-identity.ts";
 
 /** The progress of a running step: its uploaded bytes, or its latest output line, which is masked, shortened and safe to print. */
@@ -76,6 +77,8 @@ export interface ReadRequest {
   readonly private: Uint8Array;
   /** The configured `ssh` block, if it is known. It is used to log in instead of the stored block. */
   readonly login?: Value;
+  /** The name of the instance's host, which only the embedded engine can send. */
+  readonly host?: string | undefined;
   /**
    * The paths in `current` that are marked sensitive, beyond those declared in the schema. OpenTofu and Terraform do
    * not send this information.
@@ -437,6 +440,8 @@ export interface Provider {
   /** Whether an external engine is running `validate`, which must work without the keys of encrypted files. */
   readonly isValidating?: () => boolean;
   readonly schema: ProviderSchema;
+  /** Detects the inventory groups that have vanished since the last apply. */
+  readonly storedGroups?: StoredGroups;
   /** Errors that leave the schema incomplete, such as a plug-in that cannot be loaded. */
   readonly problems?: readonly Diagnostic[];
   /** Validates the provider configuration without contacting a host. Unknown values are accepted. */

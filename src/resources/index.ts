@@ -115,7 +115,7 @@ const addVerification = (kind: Kind): Kind =>
  * data and their records on hosts. Raise it with the first change to any of these after a release, so that earlier
  * releases refuse the state instead of dropping what they do not know.
  */
-export const stateVersion = 5;
+export const stateVersion = 6;
 
 const withStateVersion = (kind: Kind): Kind => ({
   ...kind,

@@ -47,6 +47,7 @@ const privateData: Required<PrivateData> = {
   claimed: [""],
   imported: true,
   editedFiles: new Map([["", { delivered: "", edited: "" }]]),
+  groups: { host: "", names: [] },
   changeRecords: { settings: "", names: [] },
 };
 

@@ -1,5 +1,6 @@
 /** Checks in every engine that an ordinary mistake deletes neither an application's data nor a circuit's objects. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { circuit, inRoot, selectRunners, useProjects } from "./maintenance/shop.ts";
 
@@ -82,13 +83,40 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
     expect(await refuse()).toMatch(/Group "web" is not in the inventory.*Did you mean "webs"/);
     await run(0, "plan", "-destroy");
     declare("web", "canaries");
+    await run(0, "apply", "-auto-approve", "-refresh-only");
     expect(await refuse()).toContain('Group "canary" is not in the inventory');
     expect(["page", "flag"].map(read)).toEqual(["seed", "seed"]);
 
+    await apply(`provider "conn3x" {\nforget_groups = ["canary"]\n}\n${text}`);
+    expect(["page", "flag"].map(read)).toEqual(["seed", undefined]);
+
     declare("webs", "canaries", "[web]\n");
-    expect(await run(0, "apply", "-auto-approve")).not.toContain("no longer has any hosts");
+    await apply(text);
     expect(["page", "flag"].map(read)).toEqual([undefined, undefined]);
     declare("webs", "canaries");
     await run(0, "plan", "-detailed-exitcode");
+  });
+
+  test("records the groups of an older state without a change, and protects a module", async () => {
+    const { apply, run, workspace } = createProject(runner);
+    const step = file("account", { more: 'when = length(setintersection(host.groups, ["web"])) > 0' });
+    const plain = circuit("app", ["web1"], 'module "role" {\nsource = "./role"\n}\n');
+    const port = /port = (\d+)/.exec(plain)![1];
+    const declare = (group: string) =>
+      workspace.write("hosts", `[${group}]\nweb1 ansible_host=127.0.0.1 ansible_port=${port}\n`);
+    workspace.write("role/main.circuit.hcl", `circuit "role" {\n${step}}\n`);
+    declare("web");
+    await apply(plain.replace(/hosts = .*/, 'hosts = provider::conn3x::ansible_inventory("hosts")'));
+    const path = join(workspace.directory, "terraform.tfstate");
+    const older = JSON.parse(readFileSync(path, "utf8"), (key, value) =>
+      key === "private" ? btoa(JSON.stringify({ ...JSON.parse(atob(value)), groups: undefined })) : value,
+    );
+    writeFileSync(path, JSON.stringify(older));
+
+    await run(0, "plan", "-detailed-exitcode");
+    await run(0, "apply", "-auto-approve");
+    declare("webs");
+    expect(await run(1, "apply", "-auto-approve")).toContain('Group "web" is not in the inventory');
+    expect(read("account")).toBe("seed");
   });
 });

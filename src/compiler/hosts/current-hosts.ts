@@ -10,6 +10,7 @@ import type { SshDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { createSecretScope } from "../lower/scope.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
+import { buildCircuitGroups } from "./circuit-groups.ts";
 import { deriveHostNames, type HostNameScope } from "./host-names.ts";
 import { literalString } from "./literal-expressions.ts";
 import type { SshSecretsContext } from "./secrets.ts";
@@ -27,6 +28,8 @@ export interface CurrentHostSettings {
   readonly listsHosts?: boolean;
   /** The map for `circuit_rollouts`, if the circuit has a `rollout` block. */
   readonly rollout?: Expression | undefined;
+  /** The entries of `circuit_groups`. */
+  readonly groups?: ReturnType<typeof buildCircuitGroups>;
 }
 
 /** Builds the maps of a circuit. Values that depend on a resource are left out. */
@@ -48,7 +51,8 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
   ];
   const listed = buildHostList(circuit.hosts, context);
   const addresses = build.object({ [circuit.name]: listed ?? build.nullValue() });
-  return { files, addresses, listsHosts: listed !== undefined, rollout: describeRollout(context) };
+  const groups = buildCircuitGroups(circuit, hosts, locals);
+  return { files, addresses, listsHosts: listed !== undefined, rollout: describeRollout(context), groups };
 }
 
 /** Builds the size of the first batch, and the number of hosts that a percentage refers to. */

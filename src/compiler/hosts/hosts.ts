@@ -45,6 +45,8 @@ export interface NormalisedHosts {
   readonly secrets: readonly Expression[];
   /** The names of the settings, such as `port`, that may be set in any host's `bastion` list. */
   readonly jumpHostSettings: ReadonlySet<string>;
+  /** Whether any host may have `groups`. */
+  readonly mayHaveGroups?: boolean;
   /** The host names, if they are all literals. */
   readonly names: readonly string[] | undefined;
 }
@@ -109,6 +111,7 @@ function normaliseObjectLiteral(
     nonNull: findNonNullSettings(settings, all),
     secrets: all.flatMap(findSecrets),
     jumpHostSettings: new Set(all.flatMap((one) => [...findJumpHostSettings(one.get("bastion"))])),
+    mayHaveGroups: haveGroups,
     names: literalNames(hosts),
   };
 }
@@ -135,6 +138,7 @@ function normaliseForExpression(
     nonNull: findNonNullSettings(settings, [host.settings]),
     secrets: findSecrets(host.settings),
     jumpHostSettings: findJumpHostSettings(host.settings.get("bastion")),
+    mayHaveGroups: host.groups !== undefined,
     names: undefined,
   };
 }
@@ -156,6 +160,7 @@ function normaliseDynamicHosts(
       ? build.call("try", build.attributeOf(host, name), otherwise)
       : otherwise;
   const names = sharedSshSettings.filter((name) => shape?.attributes.has(name) ?? true);
+  const mayHaveGroups = shape?.attributes.has("groups") ?? true;
   const expression = build.forObject({
     keyName: "name",
     valueName: "host",
@@ -168,9 +173,7 @@ function normaliseDynamicHosts(
       ...Object.fromEntries(names.map((name) => [name, optional(name, build.nullValue())])),
       vars: optional("vars", build.object({})),
       ...(keepsZone && { zone: optional("zone", build.nullValue()) }),
-      ...(shape?.attributes.has("groups") === false
-        ? {}
-        : { groups: normaliseGroups(optional("groups", build.nullValue())) }),
+      ...(mayHaveGroups && { groups: normaliseGroups(optional("groups", build.nullValue())) }),
     }),
   });
   return {
@@ -179,6 +182,7 @@ function normaliseDynamicHosts(
     nonNull: new Set(),
     secrets: hosts.kind === "object" ? hosts.items.flatMap((item) => findHostSecrets(item.value)) : [],
     jumpHostSettings: new Set(names.includes("bastion") ? jumpHostSettingNames : []),
+    mayHaveGroups,
     names: hosts.kind === "object" ? literalNames(hosts) : undefined,
   };
 }

@@ -26,7 +26,6 @@ import {
 import { hostsLocalName } from "../generated-names.ts";
 import { type CurrentHostSettings, describeCurrentHosts } from "../hosts/current-hosts.ts";
 import { findDelegationHosts } from "../hosts/delegation-hosts.ts";
-import { buildGroupUsage } from "../hosts/group-usage.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
 import { inferAttributes, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { planSecrets } from "../hosts/secrets.ts";
@@ -187,7 +186,6 @@ export function lowerCircuit(
       ...circuit.fleet,
       ...(circuit.fleet.forgetsRemovedHosts && !current.listsHosts && { hidesHostsFromProvider: true }),
       ...(circuit.maintenance.some((block) => block.before.length > 0) && { drainsHosts: true }),
-      groupUsage: buildGroupUsage(circuit, values.locals),
       ...getAnnotations(circuit),
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },

@@ -48,8 +48,8 @@ export function buildProviderSettings(
       hostChanges.length > 0 ||
       hasRevocableAccess(declared, kinds) ||
       circuits.some(({ circuit }) => !circuit.isCalled && circuit.sequence.length === 0));
-  const groups = circuits.flatMap(({ circuit: { name, groupUsage } }) =>
-    groupUsage ? [buildAt(groupUsage).object({ [name]: groupUsage })] : [],
+  const groups = [...new Map(circuits.flatMap(({ current }) => current.groups ?? []))].map(([key, map]) =>
+    buildAt(map).object({ [key]: map }),
   );
   return [
     ...buildMergedMap(
@@ -69,7 +69,8 @@ export function buildProviderSettings(
     ),
     ...hostChanges,
     ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
-    ...(isModule ? [] : [...buildMergedMap("circuit_groups", groups), ...buildActionList(declared)]),
+    ...buildMergedMap("circuit_groups", groups),
+    ...(isModule ? [] : buildActionList(declared)),
     ...(isModule || circuits.some(({ circuit }) => circuit.isCalled)
       ? []
       : buildSecretSettings(declared, kinds)),

@@ -48,6 +48,12 @@ export function removesObject(change: PlannedObjectChange): "yes" | "possibly" |
   return skipped ? "yes" : "no";
 }
 
+/** Checks whether a change deletes an object from its host. Handlers and commands have no `on_remove`, and no object. */
+export const deletesFromHost = (change: PlannedObjectChange): boolean =>
+  change.decision.keeps === undefined &&
+  removesObject(change) === "yes" &&
+  getFields(change.before)?.has("on_remove") === true;
+
 /**
  * Adjusts a planned removal so that the object is left on the host. The side effects of deleting it are dropped from
  * the plan.

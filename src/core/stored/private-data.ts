@@ -77,6 +77,14 @@ export interface PrivateData extends HiddenDrift {
   /** The delivered files that later steps edit. */
   readonly editedFiles?: EditedFileRecords | undefined;
   readonly changeRecords?: KnownChangeRecords | undefined;
+  /** The inventory groups of the host, if it has any. See `stored-groups.ts`. */
+  readonly groups?: HostGroups | undefined;
+}
+
+/** The name of a host, and the sorted names of its groups. */
+interface HostGroups {
+  readonly host: string;
+  readonly names: readonly string[];
 }
 
 export const noPrivateData: PrivateData = {
@@ -121,6 +129,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
   if (data.editedFiles?.size) json.edited_files = editedFilesToJson(data.editedFiles);
   if (data.changeRecords !== undefined) json.change_records = data.changeRecords;
+  if (data.groups !== undefined) json.groups = [data.groups.host, ...data.groups.names];
   if (data.isMissing) json.missing = true;
   for (const field of ["applied", "hidden"] as const)
     if (data[field]?.size)
@@ -193,12 +202,24 @@ function decodeHostFields(json: JsonObject): Partial<PrivateData> {
     ...(Object.keys(machine).length > 0 && { machine }),
     ...(typeof loginFiles === "string" && { loginFiles }),
     ...(unread === true && { unread }),
+    ...(json.groups !== undefined && { groups: hostGroupsFromJson(json) }),
     ...(Array.isArray(json.kept) && { kept: json.kept.filter(isStoredKey) }),
     ...(json.change_records !== undefined && {
       changeRecords: knownChangeRecordsFromJson(json.change_records),
     }),
     ...(removalCause !== undefined && { removalCause }),
   };
+}
+
+const hostGroupsFromJson = memoize(({ groups }: JsonObject): HostGroups | undefined => {
+  const [host, ...names] = isStringArray(groups) ? groups : [];
+  return host === undefined ? undefined : { host, names };
+});
+
+/** Decodes only {@link PrivateData.groups}, which needs no schema. */
+export function decodeHostGroups(bytes: Uint8Array): HostGroups | undefined {
+  const json = decodePrivateField(bytes);
+  return json?.groups === undefined ? undefined : hostGroupsFromJson(json);
 }
 
 const toStringMap = (json: Json | undefined): ReadonlyMap<string, string> =>

@@ -26,6 +26,7 @@ import {
   type StateAfterMoves,
 } from "../plan/stored/moved-blocks.ts";
 import { findRunOnceHosts, keepRunOnceHosts, type RunOnceHosts } from "../plan/stored/run-once-hosts.ts";
+import { checkVanishedGroups, supplyInventory } from "../plan/stored/vanished-groups.ts";
 import type { RunOptions } from "../run-options.ts";
 import { listEvaluatedExpressions } from "../select/evaluated-expressions.ts";
 import { createSelection, type InstanceSelection } from "../select/selection.ts";
@@ -98,7 +99,8 @@ export async function planState(
   const { provider, mode } = options;
   const start = await prepareState(options, loaded, store, problems);
   if (problems.failed) return undefined;
-  return buildPlan(
+  supplyInventory(provider.storedGroups, mode, () => loaded);
+  const decided = await buildPlan(
     {
       loaded,
       provider,
@@ -124,6 +126,9 @@ export async function planState(
     },
     problems,
   );
+  if (decided === undefined) return undefined;
+  const errors = checkVanishedGroups(provider.storedGroups, decided.plan, { state: start.state, loaded });
+  return problems.reportAll(errors) ? decided : undefined;
 }
 
 /** Returns the state to plan from, after moves and imports have been applied. */

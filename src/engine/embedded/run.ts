@@ -160,8 +160,6 @@ async function planUnderLock(
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
   if (decided !== undefined) problems.reportAll(checkStateSize(decided, loaded, store.state, backend));
   if (decided === undefined || problems.failed) return createRunWithFailedHosts(loaded, problems, lock);
-  const emptied = checkEmptiedCircuits(decided.plan, loaded);
-  if (hasErrors(emptied)) return createFailedRun([...problems.all, ...emptied], lock);
   const unfinished = options.configuration.procedure
     ? await checkUnfinishedApplies(decided.others, backend)
     : [];
@@ -170,7 +168,7 @@ async function planUnderLock(
   const diagnostics = [
     ...decided.plan.diagnostics,
     ...unfinished,
-    ...emptied,
+    ...checkEmptiedCircuits(decided.plan, loaded),
     ...runOnceWarnings(decided.plan, loaded, { ...options, runOnceHosts }),
     ...checkMaintenance(decided.plan, loaded, drainedByProcedures),
   ];

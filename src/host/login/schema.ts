@@ -364,6 +364,11 @@ export const providerBlock: BlockSchema = {
       description:
         "The total size of the copies that each user keeps on a host, for example `500M`. The oldest copies are deleted to make room, except those from adoptions. Defaults to `1G`.",
     }),
+    forget_groups: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The inventory groups that no longer exist. By default, a plan that removes objects fails if a group that a host had at the last apply has vanished from the inventory. You can delete the setting after the apply.",
+    }),
     ignore_rollouts: bool({
       optional: true,
       description:
@@ -402,7 +407,7 @@ export const providerBlock: BlockSchema = {
     circuit_groups: ofType(mapOf(mapOf(listOf(stringType))), {
       optional: true,
       description:
-        "The groups that each circuit tests, and those that its inventory has. Conn3x generates this map when it compiles circuits, so that a renamed group fails a plan that would remove objects.",
+        "The address, port and groups of the hosts of each circuit and inventory, by name. Conn3x generates this map when it compiles circuits, so that a renamed group fails a plan that would remove objects.",
     }),
     circuit_secrets: dynamic({
       optional: true,

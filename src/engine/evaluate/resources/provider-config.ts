@@ -20,8 +20,8 @@ import { unknownResources } from "./resource-values.ts";
 import { settingRange } from "./setting-source-range.ts";
 import { toTryCredentialCalls, withTryCredential } from "./try-credential.ts";
 
-/** The meta-arguments of a provider block, which the engine does not pass to the provider. */
-const metaArguments = new Set(["alias", "version"]);
+/** The engine passes neither the meta-arguments to the provider, nor `circuit_groups`, which `supplyInventory` replaces. */
+const omittedArguments = new Set(["alias", "version", "circuit_groups"]);
 
 /** The generated settings whose entries are each needed only by some hosts or steps. */
 export const circuitSecretSettings: readonly string[] = ["circuit_logins", "circuit_credentials"];
@@ -101,7 +101,7 @@ function evaluateProviderBlock(
   deferred: DiagnosticCollector | undefined,
 ): ReturnType<typeof unmarkDeep> {
   const items = block.body.items
-    .filter((item) => item.kind === "block" || !metaArguments.has(item.name))
+    .filter((item) => item.kind === "block" || !omittedArguments.has(item.name))
     .map((item) =>
       item.kind === "attribute" && item.name === "circuit_credentials"
         ? { ...item, expression: toTryCredentialCalls(item.expression) }

@@ -42,6 +42,8 @@ import { ApprovedChanges } from "./approved-changes.ts";
  * instructions for the apply, such as which objects to leave on their hosts.
  */
 export interface ProviderSideChannel extends Pick<Provider, "readFreeze"> {
+  /** Returns `Provider.storedGroups`, or undefined if no instance was planned in this process. */
+  getStoredGroups(): Provider["storedGroups"];
   /**
    * Wraps a provider so that its calls are recorded here and it obeys instructions such as {@link keep}.
    */
@@ -203,6 +205,7 @@ export function createProviderLog(
       checksRunConditions = true;
     },
     listDeliveredFiles: async (type, planned) => planner?.listDeliveredFiles?.(type, planned),
+    getStoredGroups: () => planner?.storedGroups,
     readFreeze: async (login, isFresh) => planner?.readFreeze?.(login, isFresh),
     watch: (provider) => ({
       ...provider,

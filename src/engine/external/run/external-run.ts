@@ -21,6 +21,7 @@ import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
 import { isHostListed } from "../../plan/stored/removal-reason.ts";
 import { runOnceWarnings } from "../../plan/stored/run-once-warnings.ts";
+import { checkVanishedGroups, supplyInventory } from "../../plan/stored/vanished-groups.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
@@ -76,11 +77,11 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
   const { session, problems } = await openSession(options, {
     prepare: createPrepareStep(options, options.mode !== "refresh-only"),
     reads: options.refresh || forgetsHosts,
-    wrapProvider: (provider, stored) =>
-      withRemovalCauses(provider, stored, () => known().loaded, {
-        forgetsHosts,
-        isDestroy: options.mode === "destroy",
-      }),
+    wrapProvider(provider, stored) {
+      supplyInventory(provider.storedGroups, options.mode, () => known().loaded);
+      const isDestroy = options.mode === "destroy";
+      return withRemovalCauses(provider, stored, () => known().loaded, { forgetsHosts, isDestroy });
+    },
     logins: (stored) => createReadLoginResolver(known().loaded, options.mode === "destroy")(stored),
     imports,
   });
@@ -251,6 +252,7 @@ async function checkAndNarrowPlan(
   if (failures.length > 0) return { refusals: failures };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   const found = [
+    ...checkVanishedGroups(log.getStoredGroups(), plan),
     ...checkEmptiedCircuits(plan, loaded),
     ...runOnceWarnings(plan, loaded, { ...options, isExternal: true }),
   ];

@@ -23,10 +23,9 @@ async function changeHosts(
 }
 
 test.each([
-  [filter('"wbe"'), "web", /^Group "wbe" is not in the inventory: .* Did you mean "web"\?/],
-  ["local.misspelled", "web", /^Group "wbe" is not in the inventory: .* Did you mean "web"\?/],
+  [filter('"wbe"'), "web", /^Circuit "c" no longer has any hosts/],
+  ["local.misspelled", "web", /^Circuit "c" no longer has any hosts/],
   [filter('"web"'), "wbe", /^Group "web" is not in the inventory: .* Did you mean "wbe"\?/],
-  [`merge(${filter('"proxy"')}, ${filter('"database"')})`, "web", /^Group "proxy" is not in the inventory/],
   ["{ for name, host in local.all : name => host if false }", "web", /^Circuit "c" no longer has any hosts/],
 ])("reports hosts = %s if the inventory has the group %s", async (hosts, webGroup, problem) => {
   expect(await changeHosts(hosts, { webGroup })).toEqual([expect.stringMatching(problem)]);

@@ -298,6 +298,7 @@ function readInstance(
     type: type.name,
     current: before,
     private: unread.private,
+    host: subject.host,
     sensitivePaths: listPaths(unread.marks),
     ...(login && { login }),
     ...(unread.driftMode && { driftMode: unread.driftMode }),
