@@ -125,8 +125,9 @@ systemctl restart ssh`),
       'handler "web" {\nservice {\nname = "lab-web"\naction = "restart"\n}\n}\n',
     ]);
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
+    // The host copies the adopted file (rule P9), which takes 18 processes and 8 kB.
     const programs = await expectAtMost(
-      { roundTrips: 8, processes: 120, kilobytes: 87 },
+      { roundTrips: 8, processes: 138, kilobytes: 95 },
       "apply",
       "-auto-approve",
     );
@@ -135,6 +136,7 @@ systemctl restart ssh`),
     expect([runs("apt-get"), runs("apt-cache")]).toEqual([3, 0]);
     // apt checks two features of dpkg, unpacks and configures. It does not query the architectures.
     expect(runs("dpkg")).toBe(4);
+    expect(runs("md5sum")).toBe(1);
     expect(runs("systemctl")).toBeLessThanOrEqual(6);
   });
 

@@ -4,7 +4,7 @@
  */
 
 import type { CopyRequest } from "../../host/shell/copies/copy-request.ts";
-import { listsOwnCopies, mayKeepCopies } from "../../host/shell/copies/keep-copy.ts";
+import { hasOwnEvidence, mayKeepCopies } from "../../host/shell/copies/keep-copy.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import {
@@ -78,7 +78,7 @@ function losesForeignEntries(lastWrite: LastWrite, target: string, old: Buffer, 
 
 function decideScriptCopy(evidence: CopyEvidence, operation: ScriptOperation): readonly CopyDecision[] {
   const { kind, object, found, lastWrite } = evidence;
-  if (listsOwnCopies(operation.script.text)) return [{ operation }];
+  if (hasOwnEvidence(operation.script.text)) return [{ operation }];
   // The facts do not cover the paths that a step no longer manages, so the host compares them.
   if (operation.releasesPaths) {
     const unverified = operation.changedPaths!.filter((path) => !lastWrite.hasDelivered(path));

@@ -5,7 +5,11 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { metadataSettingNames } from "../../resources/framework/paths/settings.ts";
-import { buildDeleteOperations, observeObject } from "../../resources/framework/step-lifecycle.ts";
+import {
+  buildApplyOperations,
+  buildDeleteOperations,
+  observeObject,
+} from "../../resources/framework/step-lifecycle.ts";
 import { once } from "../../values/memoize.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
@@ -48,7 +52,10 @@ interface Evidence {
 }
 
 export function describeLastWrite({ kind, applied, found, editedFiles, origins }: Evidence): LastWrite {
-  const isIntact = once(() => found.state === "present" && !hasDrifted(kind, applied, found.facts));
+  const isIntact = once(() => {
+    if (found.state !== "present" || hasDrifted(kind, applied, found.facts)) return false;
+    return !wouldRewrite(kind, applied, found);
+  });
   const listDeletions = once(() => buildDeleteOperations(kind, { prior: applied, found }));
   return {
     isIntact,
@@ -92,5 +99,15 @@ function hasDrifted(kind: StepKind, applied: PlainObject, facts: unknown): boole
     if (!attribute.observed || expected === null || metadata.includes(name)) return false;
     const actual = observed[name] ?? null;
     return !isDeepStrictEqual(expected, actual) && !attribute.equivalent?.(expected, actual);
+  });
+}
+
+/** Checks whether the last applied settings would change a file again, as they do for a line that the kind does not report. */
+function wouldRewrite(kind: StepKind, applied: PlainObject, found: ReadResult<unknown>): boolean {
+  // The stored object lacks the values of write-only settings.
+  if (attributeEntries(kind.schema).some(([, { writeOnly }]) => writeOnly !== undefined)) return false;
+  return buildApplyOperations(kind, { object: applied, found, prior: applied }).some((operation) => {
+    if (operation.do !== "put" || !Buffer.isBuffer(operation.content)) return false;
+    return operation.oldContent?.equals(operation.content) === false;
   });
 }

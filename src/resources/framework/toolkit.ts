@@ -262,7 +262,12 @@ export {
 export { canonicalHostName } from "../../host/shell/known-hosts-name.ts";
 export { cloneFile } from "../../host/shell/preserve-attributes.ts";
 export { localCopiesPattern } from "../../host/shell/copies/copy-store.ts";
-export { keepCopyAt, keepListedCopies, keepPrintedCopy } from "../../host/shell/copies/keep-copy.ts";
+export {
+  foreignContentMarker,
+  keepCopyAt,
+  keepListedCopies,
+  keepPrintedCopy,
+} from "../../host/shell/copies/keep-copy.ts";
 export { produceFile } from "../../host/shell/put-file-script.ts";
 export { renameOver } from "../../host/shell/replace-by-rename.ts";
 export { syncFileSystem } from "../../host/shell/disk/sync-to-disk.ts";

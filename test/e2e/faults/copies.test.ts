@@ -1,5 +1,7 @@
 /** Tests the copies of rule P9 where they depend on a real host: users, packages, file systems and a full disk. */
+
 import { beforeEach, expect, onTestFinished, test } from "vitest";
+import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 
@@ -55,6 +57,25 @@ describeLab("copies of content that Conn3x did not write", () => {
     const repair = await apply("file", settings, await driver("file").read(stored));
     expect(repair.diagnostics).toMatchObject([{ severity: "warning", code: "content-not-copied" }]);
     expect(await sh(`wc -c </srv/c/other; cat /srv/c/file; ls ${store}`)).toBe("99999\nnew");
+  });
+
+  test.each([
+    ["sshd", { name: "a", settings: { MaxAuthTries: "4" } }, "/etc/ssh/sshd_config.d/00-a.conf"],
+    [
+      "kernel_module",
+      { name: "dummy", state: "blocked", live: false },
+      "/etc/modprobe.d/zz-conn3x-dummy.conf",
+    ],
+    ["firewall_rule", { backend: "nftables", port: "8080" }, "/etc/nftables.d/conn3x.nft"],
+  ])("the file of a removed %s step is copied only if it has a comment", async (kind, settings, path) => {
+    const remove = async (stored: StoredInstance) =>
+      driver(kind).apply(await driver(kind).read(stored), undefined);
+    await remove(await apply(kind, settings));
+    expect(await printCopies()).toBe("");
+    const stored = await apply(kind, settings);
+    await sh(`test -f ${path} && echo '# mark' >>${path}`);
+    await remove(stored);
+    expect(await printCopies()).toContain("# mark");
   });
 
   test("a crontab is copied only when an operator's change of a job is reverted", async () => {

@@ -9,6 +9,12 @@ const requestVariable = "c3x_copy_reason";
 const isNotRequested = raw(`[ -z "\${${requestVariable}-}" ]`);
 
 /**
+ * A command without effect for a script that may destroy content which its kind neither writes nor reports as drift, such as a
+ * comment in a generated file.
+ */
+export const foreignContentMarker: Script = raw(": conn3x-foreign-content");
+
+/**
  * Returns the command that must precede overwriting or deleting `./$c3x_name`. It exits if the change must not go ahead.
  *
  * @param replacement a shell word for a path to the new content
@@ -31,10 +37,11 @@ export const keepPrintedCopy = (path: string, print: Script): Script =>
  * @param list a command that prints the paths of the other files that the script is going to destroy, one on each line
  */
 export const keepListedCopies = (list: Script): Script =>
-  script`${isNotRequested} || { ${list}; } | c3x_keep_listed_copies || exit 1`;
+  script`${foreignContentMarker}
+${isNotRequested} || { ${list}; } | c3x_keep_listed_copies || exit 1`;
 
 /** Checks whether a script contains one of the commands of this module. */
 export const mayKeepCopies = (text: string): boolean => text.includes(requestVariable);
 
-/** Checks whether a script contains {@link keepListedCopies}. */
-export const listsOwnCopies = (text: string): boolean => text.includes("c3x_keep_listed_copies");
+/** Checks whether a script needs the request for copies even if its object is as it was last applied. */
+export const hasOwnEvidence = (text: string): boolean => text.includes(foreignContentMarker.text);

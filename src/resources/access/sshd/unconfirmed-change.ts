@@ -5,6 +5,7 @@
 
 import {
   cloneFile,
+  foreignContentMarker,
   hasSelinuxFunction,
   keepCopyAt,
   lines,
@@ -42,6 +43,7 @@ export function buildUnconfirmedChange(
   after: SshdConfigLinesByPath,
 ): UnconfirmedChangeOperation {
   const ifAddingInclude = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
+  const hasComment = before.get(file)?.some((line) => line.includes("#"));
   const newPorts = getListeningPorts(after).filter((port) => !getListeningPorts(before).includes(port));
   return {
     do: "trial",
@@ -49,6 +51,7 @@ export function buildUnconfirmedChange(
     ports: getListeningPorts(after),
     change: lines([
       functions,
+      ...(hasComment ? [foreignContentMarker] : []),
       keepCopyAt(file),
       script`${write(file, after.get(file))} || exit`,
       ...ifAddingInclude(

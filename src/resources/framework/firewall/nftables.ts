@@ -2,6 +2,7 @@
  * @module The nftables backend (nft(8)). It keeps all rules in the dedicated table `inet conn3x`, and replaces that
  * table in a single transaction. The tables of Docker, fail2ban and the administrator are never modified.
  */
+import { foreignContentMarker } from "../../../host/shell/copies/keep-copy.ts";
 import { hashOriginal } from "../../../host/shell/edit/edit-guard.ts";
 import { type Script, script } from "../../../host/shell/script.ts";
 import { usesSystemd } from "../image.ts";
@@ -104,9 +105,7 @@ fi`,
         apply: isOffline ? undefined : buildLoadScript(text),
         undo: buildLoadScript(renderTableReplacement(live)),
         store:
-          rules.length === 0
-            ? [removeFiles(hashOriginal(oldContent))]
-            : storeTable(text, oldContent, needsUnit),
+          rules.length === 0 ? [removeFiles(oldContent, stored)] : storeTable(text, oldContent, needsUnit),
       };
     };
     // Treat all rules as drifted unless the live table matches the saved one, because a manually added statement could
@@ -253,12 +252,18 @@ function storeTable(text: string, oldContent: Buffer | undefined, needsUnit: boo
   ];
 }
 
-const removeFiles = (original: string): Operation => ({
-  do: "script",
-  script: script`[ ! -e ${rulesFile} ] || (${removeFileAt(rulesFile, { follow: false, original })}) || exit
+function removeFiles(oldContent: Buffer | undefined, stored: readonly FirewallRule[]): Operation {
+  const original = hashOriginal(oldContent);
+  const hasOnlyRules =
+    oldContent === undefined || String(oldContent) === renderTableReplacement(renderTable(stored));
+  return {
+    do: "script",
+    script: script`${hasOnlyRules ? [] : foreignContentMarker}
+[ ! -e ${rulesFile} ] || (${removeFileAt(rulesFile, { follow: false, original })}) || exit
 rm -f ${dropInFile}; rmdir ${dropInDirectory} 2>/dev/null
 [ ! -e ${unitFile} ] || { systemctl disable --quiet ${unit} && systemctl stop ${unit}; } || exit
 rm -f ${unitFile}`,
-  purpose: "remove the firewall configuration files",
-  dedicatedChannel: true,
-});
+    purpose: "remove the firewall configuration files",
+    dedicatedChannel: true,
+  };
+}
