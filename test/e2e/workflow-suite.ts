@@ -205,14 +205,14 @@ export function defineWorkflowTests(
     expect(after[1]).toEqual(before[1]);
   });
 
-  test("destroy removes the created objects and leaves no temporary files", async () => {
+  test("destroy removes the created objects and leaves no files but the copies of manual edits", async () => {
     const { status, output } = await driver.destroy(directory);
     expect(status, output).toBe(0);
     for (const host of lab().hosts) {
       expect(await host.must("ls /srv/pages 2>/dev/null || true")).toBe("");
       expect(
         await host.must(
-          "find / -xdev -name '*conn3x*' -newer /etc/hostname -not -path '/proc/*' -not -path '/srv/lab-apt/*' -not -path '/var/log/*' 2>/dev/null || true",
+          "find / -xdev -name '*conn3x*' -newer /etc/hostname -not -path '/proc/*' -not -path '/srv/lab-apt/*' -not -path '/var/log/*' -not -path '/var/lib/conn3x-copies*' 2>/dev/null || true",
         ),
       ).toBe("");
     }

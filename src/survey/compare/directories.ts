@@ -13,7 +13,7 @@ const isSystemDirectory = matchesAny(
     "/usr/local": "bin etc games include lib libexec man sbin share src",
     "/var": "backups cache crash empty lib local lock log mail opt run snap spool tmp www",
     "/var/lib":
-      "apk apt conn3x dbus dhcp dnf dpkg logrotate man-db misc pam private python rpm sudo systemd ucf vim",
+      "apk apt conn3x conn3x-* dbus dhcp dnf dpkg logrotate man-db misc pam private python rpm sudo systemd ucf vim",
     "/var/log": "apt installer journal private runit",
   })
     .flatMap(([parent, names]) => names.split(" ").map((name) => `${parent}/${name}`))

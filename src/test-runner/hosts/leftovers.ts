@@ -19,6 +19,7 @@ const ignoredPaths = [
   "/proc /sys /dev /run /tmp /var/tmp",
   // Logs, caches and automatic backups.
   "/var/log /var/cache /var/backups */.cache */__pycache__ /etc/*- /etc/.pwd.lock",
+  "/var/lib/conn3x-copies */.conn3x-copies.*",
   // The records of package managers and systemd.
   "/var/lib/apt /var/lib/dpkg /var/lib/ucf /var/lib/rpm /var/lib/dnf /var/lib/yum /var/lib/zypp /usr/lib/sysimage",
   "/lib/apk /usr/lib/apk /var/lib/systemd /etc/alternatives /etc/rc?.d",
