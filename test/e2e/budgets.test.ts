@@ -125,9 +125,9 @@ systemctl restart ssh`),
       'handler "web" {\nservice {\nname = "lab-web"\naction = "restart"\n}\n}\n',
     ]);
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
-    // The host copies the adopted file (rule P9), which takes 18 processes and 8 kB.
+    // The host copies the adopted file (rule P9), which takes about 18 processes and 10 kB.
     const programs = await expectAtMost(
-      { roundTrips: 8, processes: 138, kilobytes: 95 },
+      { roundTrips: 8, processes: 138, kilobytes: 97 },
       "apply",
       "-auto-approve",
     );

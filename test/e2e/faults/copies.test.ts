@@ -70,6 +70,7 @@ describeLab("copies of content that Conn3x did not write", () => {
   ])("the file of a removed %s step is copied only if it has a comment", async (kind, settings, path) => {
     const remove = async (stored: StoredInstance) =>
       driver(kind).apply(await driver(kind).read(stored), undefined);
+    if (kind === "firewall_rule") await made("package", { name: "nftables" });
     await remove(await apply(kind, settings));
     expect(await printCopies()).toBe("");
     const stored = await apply(kind, settings);
