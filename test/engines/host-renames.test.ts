@@ -92,7 +92,7 @@ describe.each(findEngines())("$name", { timeout: 300_000 }, (engine) => {
     expect((await apply("embedded", circuit(both, migrate))).ran).toBe("");
     const rollout = 'rollout {\nfirst = ["web9"]\nbatch = "100%"\n}\n';
     expect((await apply(runner, circuit(both, rollout + migrate))).ran).toBe("");
-    // As under the embedded engine, the step moves if its host leaves.
+    // As under the embedded engine, the step moves if its host leaves. It runs because its text has the new address.
     expect((await apply(runner, circuit('web10 = "m10", web11 = "m11"', migrate))).ran).toBe("m10");
     for (const block of ["", moved("web10", "www")])
       expect((await apply(runner, circuit('www = "m10", web11 = "m11"', migrate + block), 1)).ran).toBe("");

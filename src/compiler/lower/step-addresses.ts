@@ -46,11 +46,13 @@ export function buildStepAddress(step: StepDeclaration, scope: CircuitNameScope)
   );
 }
 
-/** Builds the provider's `circuit_run_once` and `circuit_renamed_hosts`, omitting the empty ones. */
+/** Builds the provider's lists of `run_once` steps and renamed hosts, omitting the empty ones. */
 export function buildHostChangeSettings(circuits: readonly Circuit[], root: Members): readonly Attribute[] {
   const all = listCircuits(circuits, root);
+  const runOnce = all.map(([circuit, members]) => findRunOncePaths(circuit, members));
   const lists = {
-    circuit_run_once: all.flatMap(([circuit, members]) => listKeptPaths(circuit, members)),
+    circuit_run_once: runOnce.flatMap(({ paths, isOrdered }) => (isOrdered ? [] : paths)),
+    circuit_run_first: runOnce.flatMap(({ paths, isOrdered }) => (isOrdered ? paths : [])),
     circuit_renamed_hosts: all.flatMap(([{ name, moved }]) =>
       moved.flatMap(({ hosts }) => (hosts ? `${name}/${hosts.to}` : [])),
     ),
@@ -73,8 +75,11 @@ const listCircuits = (
   ),
 ];
 
-/** Lists the paths of the `run_once` steps and modules that the embedded engine keeps on their stored host. */
-function listKeptPaths({ name, isCalled, rollout }: Circuit, root: Members): readonly string[] {
+/** Lists the paths of a circuit's `run_once` steps and modules. In an ordered circuit, they follow the first host. */
+function findRunOncePaths(
+  { name, isCalled, rollout }: Circuit,
+  root: Members,
+): { readonly paths: readonly string[]; readonly isOrdered: boolean } {
   let isOrdered = rollout !== undefined;
   const list = (circuit: string | undefined, members: Members, path: string, calls = path): string[] => [
     ...members.resources.flatMap(({ origin }) => {
@@ -89,5 +94,5 @@ function listKeptPaths({ name, isCalled, rollout }: Circuit, root: Members): rea
     }),
   ];
   const paths = list(name, root, "", isCalled ? "" : `${name}/`);
-  return isOrdered ? [] : paths;
+  return { paths, isOrdered };
 }

@@ -35,6 +35,7 @@ import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-c
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords, withholdSecretEdits } from "../later-edits/conceal-edits.ts";
+import { lacksAddress } from "../objects/kept-result.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { withoutDigest } from "../objects/without-digest.ts";
 import { withInheritedKeys } from "../ownership/hand-over.ts";
@@ -43,6 +44,7 @@ import { getHostRecord, recordGone } from "../ownership/step-scope.ts";
 import { readChecked } from "../path-rule/check-paths.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import {
+  findSession,
   getSession,
   type ProviderContext,
   toDiagnostic,
@@ -96,6 +98,8 @@ export function readResource(
   if (compareHostIds(stored, request.login) === "different")
     return Promise.resolve(replacedMachineResponse(request, []));
   if (wasSkipped(getFields(request.current)) || getReadMode(request) === "disabled")
+    return Promise.resolve(unchangedResponse(request));
+  if (lacksAddress(kind.type, request.current) && findSession(context, request.login ?? stored) === undefined)
     return Promise.resolve(unchangedResponse(request));
   return credentialSettings(kind.schema).length === 0
     ? readFromHost(context, kind, request, why)

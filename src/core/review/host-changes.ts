@@ -12,6 +12,7 @@ import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
 import { describeStoredHost } from "../objects/describe-stored-host.ts";
+import { repeatsResult } from "../objects/kept-result.ts";
 import { identifyMachine, identifyObject, identifyRun, parseStepAddress } from "../objects/work-identity.ts";
 import { listStrings } from "../provider-settings.ts";
 import type { Change } from "./change.ts";
@@ -24,26 +25,29 @@ import type { Change } from "./change.ts";
 export function createHostChangeCheck(config: Value): (change: Change) => readonly Diagnostic[] {
   const settings = getFields(config);
   const isListed = createListedHostCheck(settings?.get("circuit_hosts"));
-  const runOnce = listStrings(settings?.get("circuit_run_once"));
+  const staying = listStrings(settings?.get("circuit_run_once"));
+  const runOnce = [...staying, ...listStrings(settings?.get("circuit_run_first"))];
   // An address is undefined if the configuration does not reveal it.
   const renamed = listStrings(settings?.get("circuit_renamed_hosts")).map((name) =>
     getStringAt(config, at("circuit_hosts", ...name.split("/"))),
   );
   const planned = new Map<string, Value[]>();
   let isDone = runOnce.length === 0 && renamed.length === 0;
-  const runsOnce = (added: Value): boolean =>
-    runOnce.some((path) => `${parseStepAddress(added).step}/`.startsWith(`${path}/`));
+  const isAmong = (paths: readonly string[], added: Value): boolean =>
+    paths.some((path) => `${parseStepAddress(added).step}/`.startsWith(`${path}/`));
   const isRenamed = (added: Value): boolean =>
     renamed.some(
       (one) => one === undefined || isDelegated(added) || one === getStringAt(added, at("ssh", "address")),
     );
-  const check = (old: Value, added: Value, isRun: boolean): Diagnostic | undefined => {
-    const { step } = parseStepAddress(added);
+  const check = (type: string, old: Value, added: Value, isRun: boolean): Diagnostic | undefined => {
+    const { step, keys } = parseStepAddress(added);
     const stored = parseStepAddress(old).step ?? step;
     const isSameMachine = identifyMachine(old) === identifyMachine(added);
     const listed = isListed(getSshBlock(old));
-    if (runsOnce(added) && stored === step && !isSameMachine && listed !== false)
-      return runOnceError(step!, old, added);
+    const isMoved = isAmong(runOnce, added) && stored === step && !isSameMachine;
+    if (isMoved && isAmong(staying, added) && listed !== false) return runOnceError(step!, old, added);
+    const hasSameKeys = (parseStepAddress(old).keys ?? keys) === keys;
+    if (isMoved && hasSameKeys && repeatsResult(type, old, added)) return lostResultError(step!, old, added);
     // On one machine, `createRepeatedRunCheck` distinguishes a renamed command from a new key.
     const isPair = isSameMachine ? !isRun || isDelegated(added) : listed !== true;
     return isPair && isRenamed(added) ? renamedHostError(added) : undefined;
@@ -54,13 +58,13 @@ export function createHostChangeCheck(config: Value): (change: Change) => readon
     const opposite = action === "create" ? "delete" : "create";
     const kind = kinds.get(type);
     if (kind?.role !== "step" || isSkipped(object)) return [];
-    if (action === "create" && !runsOnce(after) && !isRenamed(after)) return [];
+    if (action === "create" && !isAmong(runOnce, after) && !isRenamed(after)) return [];
     const run = identifyRun(type, object);
     // An older state has no `step_address`, and neither have most steps that manage an object.
     const work = run ?? identifyObject({ name: type, schema: kind.schema }, object, "");
     const isRun = run !== undefined;
     const checkAgainst = (other: Value) =>
-      action === "create" ? check(other, object, isRun) : check(object, other, isRun);
+      action === "create" ? check(type, other, object, isRun) : check(type, object, other, isRun);
     for (const key of [getStringAt(object, at("step_address")), work].filter((one) => one !== undefined)) {
       planned.getOrInsert(action + key, []).push(object);
       for (const other of planned.get(opposite + key) ?? []) {
@@ -79,6 +83,13 @@ const runOnceError = (step: string, old: Value, added: Value): Diagnostic =>
     "run-once-host-changed",
     "Step with run_once would move to another host",
     `${step} has run on ${describeStoredHost(old)}, and this plan would remove it there and run it again on ${describeStoredHost(added)}, because OpenTofu and Terraform always use the first host of the circuit. Add rollout { first = ["HOST"], batch = "100%" } to the circuit, with one argument per line and the name of the host that is to have its run_once steps. If you have renamed or removed that host, run "conn3x apply" once instead, with -engine=tofu or -engine=terraform.`,
+  );
+
+const lostResultError = (step: string, old: Value, added: Value): Diagnostic =>
+  errorDiagnostic(
+    "run-once-host-changed",
+    "Step with run_once would lose its result",
+    `${step} has run on ${describeStoredHost(old)}, and this plan would discard its result and run it again on ${describeStoredHost(added)}. To move the result, run "conn3x apply" once instead, with -engine=tofu or -engine=terraform. To run it again, forget the old instance with "state rm".`,
   );
 
 const renamedHostError = (added: Value): Diagnostic =>

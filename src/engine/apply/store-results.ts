@@ -11,6 +11,7 @@ import { evaluateOutputConditions } from "../plan/checks/output-conditions.ts";
 import { excludedHostsError } from "../plan/failed-hosts.ts";
 import { evaluateOutputs } from "../plan/outputs.ts";
 import { hasGlobalValues } from "../plan/shard-planning.ts";
+import { toMovedObject } from "../plan/stored/moved-blocks.ts";
 import { refreshedToStateInstance } from "../plan/stored/refresh.ts";
 import {
   type AggregateCheckResult,
@@ -38,11 +39,12 @@ export function storeFinalResults(context: ApplyContext): void {
 /** Saves moves, imports and refresh results to the state before any change is applied. */
 export function storeRefreshed(context: ApplyContext): void {
   const { decided, store } = context;
-  for (const { from, to } of decided.moves.values()) {
+  for (const move of decided.moves.values()) {
+    const { from, to } = move;
     const unsettled = store.begun.isUpdating(from.resource, from.key);
     for (const object of store.state.objects(from.resource, from.key)) {
       store.remove(from.resource, from.key, object.deposed);
-      store.put(to.type, to.name, { ...object, key: to.key }, to.module);
+      store.put(to.type, to.name, toMovedObject(object, move), to.module);
     }
     if (unsettled) store.beginUpdate(resourceAddress(to), to.key);
   }

@@ -12,6 +12,7 @@ import { buildPlan } from "../plan/build-plan.ts";
 import { type BypassedKeys, findBypassedKeys } from "../plan/bypass/find-bypassed-keys.ts";
 import { findStoredHostMoves } from "../plan/moves/host-moves.ts";
 import { findImplicitMoves } from "../plan/moves/implicit-moves.ts";
+import { addResultMoves } from "../plan/moves/result-moves.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { PlanningOptions } from "../plan/planning-state.ts";
 import { loadWithHostData } from "../plan/read-host-data.ts";
@@ -172,7 +173,8 @@ const createShardFilter =
 
 /**
  * Moves instances in the state to reflect `moved` blocks, an added or removed `count`, and hosts and steps that have
- * another name (rules C21, C26). With options such as `-target`, only the selected instances are moved.
+ * another name (rules C21, C26). With options such as `-target`, only the selected instances and the results of
+ * `run_once` commands are moved.
  */
 function applyMoves(
   options: PlanStateOptions,
@@ -199,7 +201,8 @@ function applyMoves(
     ({ from: { resource }, to: { key } }) => isSelected(resource, key) && isInShard(resource, key),
   );
   const renamed = addMoves(explicit, hostMoves);
-  return addMoves(renamed, findImplicitMoves({ loaded, provider, state: renamed.state, mayMove }));
+  const implicit = addMoves(renamed, findImplicitMoves({ loaded, provider, state: renamed.state, mayMove }));
+  return addResultMoves(implicit, loaded, (resource, key) => begun.has(resource, key));
 }
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */

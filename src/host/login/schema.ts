@@ -399,6 +399,11 @@ export const providerBlock: BlockSchema = {
       description:
         "The `run_once` steps and modules that must stay on their host. Conn3x generates this list when it compiles circuits.",
     }),
+    circuit_run_first: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The `run_once` steps and modules that follow the first host of a rollout. Conn3x generates this list when it compiles circuits.",
+    }),
     circuit_renamed_hosts: ofType(listOf(stringType), {
       optional: true,
       description:

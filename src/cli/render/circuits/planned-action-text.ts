@@ -2,7 +2,7 @@
  * @module Formats the last column of a plan row, such as `will be created` or `will run because config will change`.
  */
 
-import { declaresAbsence, describeDataLoss, isReboot, runsAnsible } from "../../../core/index.ts";
+import { declaresAbsence, describeDataLoss, isReboot, runsAnsible, runsOnce } from "../../../core/index.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, explainReasons, leavesAccess } from "../../../engine/json/index.ts";
@@ -15,7 +15,7 @@ import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { decideHandlerRun } from "../../../revision/handlers/decide-handler-run.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { getRevocation, type Reason } from "../../../revision/plan-decision.ts";
-import { wasSkipped } from "../../../revision/skipped-instances.ts";
+import { isSkipped, wasSkipped } from "../../../revision/skipped-instances.ts";
 import { withKey } from "../../../values/address.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import type { Path } from "../../../values/path.ts";
@@ -75,12 +75,20 @@ export function describeRowAction(
     ...(getRevocation(decision) ? [`access ${verbs[context.tense].be} revoked`] : []),
     ...(dataLoss === undefined ? [] : [dataLoss]),
     ...(movedFrom === undefined ? [] : [`moved from ${formerName(change, movedFrom)}`]),
+    ...(keepsResult(change) ? ["keeps its result"] : []),
     ...(importing === undefined
       ? []
       : [`${verbs[context.tense].be} imported from ${JSON.stringify(importing)}`]),
     ...(unread && decision.action !== "none" ? ["the host was not read"] : []),
   ];
   return clauses.join("; ");
+}
+
+/** Checks whether a command or reboot moves to another host without running again. */
+function keepsResult({ type, decision, movedFrom, host, after }: PlannedChange): boolean {
+  if (movedFrom === undefined || decision.action !== "none" || !runsOnce(type) || isSkipped(after))
+    return false;
+  return instanceFromAddress(movedFrom)?.host !== host;
 }
 
 /**

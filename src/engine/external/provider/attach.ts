@@ -30,12 +30,14 @@ import type { EngineStateInstance } from "../state/state-instances.ts";
 import { type ExtraDiagnosticFieldsLookup, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { preparePrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderSideChannel } from "./provider-side-channel.ts";
+import { ResultTransfers } from "./result-transfers.ts";
 
 /** The Conn3x provider that this process serves to an external engine. */
 export interface AttachedProvider {
   /** The environment variables that make the engine attach to the provider. */
   readonly environment: NodeJS.ProcessEnv;
   readonly log: ProviderSideChannel;
+  readonly transfers: ResultTransfers;
   readonly findUnsentFields: ExtraDiagnosticFieldsLookup;
   /**
    * Runs `work` while the provider treats every host as unreachable and its calls are not recorded. This is used to
@@ -131,6 +133,7 @@ export async function attachProvider(
     const provider = withConflictChecks(checked, () => applyView);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
+  const transfers = new ResultTransfers();
   const closing = new AbortController();
   try {
     const withPrefetch = preparePrefetch(
@@ -143,7 +146,7 @@ export async function attachProvider(
       openProvider: async () =>
         contactsHosts
           ? withConfigureDiagnostics(
-              log.watch(withPrefetch(wrapProvider(open(), stored))),
+              log.watch(transfers.wrap(withPrefetch(wrapProvider(open(), stored)))),
               await checkEmbeddedLock(process.env),
             )
           : createProvider({ sessions: createOfflineSessionPool() }),
@@ -162,6 +165,7 @@ export async function attachProvider(
         TF_REATTACH_PROVIDERS: mergeReattachProviders(reattachVariable(socket.path, process.pid, addresses)),
       },
       log,
+      transfers,
       findUnsentFields: codes.find,
       async withoutHosts(work) {
         contactsHosts = false;

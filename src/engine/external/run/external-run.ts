@@ -20,12 +20,13 @@ import { checkEmptiedCircuits } from "../../plan/stored/emptied-circuits.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
 import { isHostListed } from "../../plan/stored/removal-reason.ts";
+import type { RunOnceHosts } from "../../plan/stored/run-once-hosts.ts";
 import { runOnceWarnings } from "../../plan/stored/run-once-warnings.ts";
 import { checkVanishedGroups, supplyInventory } from "../../plan/stored/vanished-groups.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
-import { declareHostMoves } from "../plan/declare-host-moves.ts";
+import { type DeclaredMoves, declareHostMoves } from "../plan/declare-host-moves.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
 import {
@@ -101,7 +102,7 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
 
 /**
  * @param warnings earlier warnings, such as those about instances that were dropped from `-replace` after a first plan
- * @param moved the addresses from {@link declareHostMoves}. An engine refuses a plan whose targets omit one of them.
+ * @param moved the result of {@link declareHostMoves} after a first plan
  */
 async function planInSession(
   session: EngineSession,
@@ -109,7 +110,7 @@ async function planInSession(
   getKnown: () => StaticallyKnownConfiguration,
   selection: ResolvedTargetSelection,
   warnings: readonly Diagnostic[] = [],
-  moved: readonly string[] = [],
+  moved?: DeclaredMoves,
 ): Promise<RunAwaitingApply> {
   const { engine } = session;
   const { log } = session.attached;
@@ -123,7 +124,7 @@ async function planInSession(
   const streamed = await runEnginePlan(
     engine,
     file,
-    { mode, refresh, replace, targets: targets && [...targets, ...moved] },
+    { mode, refresh, replace, targets: targets && [...targets, ...(moved?.addresses ?? [])] },
     options,
     (event) => {
       // Diagnostics are reported later with the plan, where duplicates from several hosts are merged.
@@ -139,11 +140,15 @@ async function planInSession(
   const known = getKnown();
   const facts: PlanMetadata = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
   const fullPlan = await withConfiguredDrift(convertEnginePlan(json, facts, log, known.loaded), known.loaded);
+  const listGone = () =>
+    convertEnginePlan(json, { ...facts, mode: "refresh-only" }, log, known.loaded).changes;
   const renamed =
-    mode === "normal" && moved.length === 0 && declareHostMoves(session, fullPlan, selection, known.loaded);
+    mode === "normal" &&
+    moved === undefined &&
+    declareHostMoves(session, fullPlan, selection, { loaded: known.loaded, refresh }, listGone);
   if (renamed) {
     const updated = await resolveSelection(session, getKnown, requested);
-    return planInSession(renamed.session, requested, getKnown, updated, warnings, renamed.addresses);
+    return planInSession(renamed.session, requested, getKnown, updated, warnings, renamed);
   }
   // The engine replaces even a skipped instance, and only its plan shows which instances stay skipped.
   const skipped = fullPlan.changes.filter(replacesSkippedInstance);
@@ -157,7 +162,13 @@ async function planInSession(
       [...warnings, ...checkSkippedReplacements(skipped)],
       moved,
     );
-  const { plan, taken, refusals } = await checkAndNarrowPlan(fullPlan, selection, options, known, log);
+  const { plan, taken, refusals } = await checkAndNarrowPlan(
+    fullPlan,
+    selection,
+    { ...options, runOnceHosts: moved?.runOnceHosts },
+    known,
+    log,
+  );
   if (plan === undefined) return createRunWithoutPlan([...diagnostics, ...refusals], session);
   const { loaded, scope } = known;
   const inventory = selection.inventory ?? (await loadEngineInventory(engine, loaded, options));
@@ -216,7 +227,7 @@ async function planInSession(
 async function checkAndNarrowPlan(
   fullPlan: Plan,
   { targets, fullPlan: everything }: ResolvedTargetSelection,
-  options: ExternalRunOptions,
+  options: ExternalRunOptions & { readonly runOnceHosts: RunOnceHosts | undefined },
   known: StaticallyKnownConfiguration,
   log: ProviderSideChannel,
 ) {

@@ -25,12 +25,14 @@ import {
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
-import { MutableState, type StateResource } from "../../state/state.ts";
+import { MutableState, type StateInstance, type StateResource } from "../../state/state.ts";
 
 /** The old and new address of a moved instance. */
 export interface MovedInstance {
   readonly from: { readonly resource: string; readonly key: InstanceKey };
   readonly to: ParsedResourceAddress & { readonly key: InstanceKey };
+  /** The instance to store at the new address, if the move also changes its machine. */
+  readonly transferred?: StateInstance;
 }
 
 /** The moved instances, indexed by their new address. */
@@ -310,19 +312,24 @@ const startsWithModules = (
   path: readonly ModulePathSegment[],
 ): boolean => steps.every(({ name, key }, at) => path[at]?.name === name && path[at]?.key === key);
 
-function moveInstance(
-  state: MutableState,
-  moves: Map<string, MovedInstance>,
-  { from, to }: MovedInstance,
-): void {
+/** Returns a current or deposed object as it is stored after a move. */
+export function toMovedObject(
+  object: StateInstance,
+  { to, transferred = object }: MovedInstance,
+): StateInstance {
+  return { ...(object.deposed === undefined ? transferred : object), key: to.key };
+}
+
+function moveInstance(state: MutableState, moves: Map<string, MovedInstance>, move: MovedInstance): void {
+  const { from, to } = move;
   for (const object of state.objects(from.resource, from.key)) {
     state.remove(from.resource, from.key, object.deposed);
-    state.put(to.type, to.name, { ...object, key: to.key }, to.module);
+    state.put(to.type, to.name, toMovedObject(object, move), to.module);
   }
   const old = instanceAddress(from.resource, from.key);
   const origin = moves.get(old)?.from ?? from;
   moves.delete(old);
-  moves.set(instanceAddress(resourceAddress(to), to.key), { from: origin, to });
+  moves.set(instanceAddress(resourceAddress(to), to.key), { ...move, from: origin });
 }
 
 function moveMismatchError(

@@ -4,9 +4,12 @@
  * warns if a step runs again because it moves to another host.
  */
 
+import { repeatsResult } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { findAttribute } from "../../../lang/hcl/syntax-tree.ts";
+import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { instanceAddress } from "../../../values/address.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
@@ -14,7 +17,7 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { once } from "../../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../../values/nested-values.ts";
 import { attributeEntries } from "../../../values/schema/schema.ts";
-import { isNull, stringValue } from "../../../values/value.ts";
+import { isNull, isUnknown, stringValue } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
 import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
 import { evaluateCircuitHosts, getInventory } from "../../evaluate/hosts/inventory.ts";
@@ -118,7 +121,41 @@ function isUpToDate(
   });
 }
 
-/** Reports the steps of a circuit that leave the same host. That is an error if the embedded engine would keep them. */
+/** Checks whether an instance is created, or runs again although its result has moved along with it. */
+function isRunAnew({ decision: { action, edits }, after, movedFrom }: PlannedChange): boolean {
+  if (action === "create") return !isSkipped(after);
+  if (movedFrom === undefined || action === "delete") return false;
+  const isEdited = edits.some(({ path }) => getRootName(path) !== "ssh");
+  return isEdited && isUnknown(getFields(unmarkDeep(after).value)!.get("revision")!);
+}
+
+/** Finds the stored instance whose result could not move to a new one, which would therefore run again. */
+const findLostResult = (
+  stored: readonly PlannedChange[],
+  created: PlannedChange,
+): PlannedChange | undefined =>
+  stored.find(
+    ({ type, ownKey, before }) =>
+      ownKey === created.ownKey &&
+      repeatsResult(type, unmarkDeep(before).value, unmarkDeep(created.after).value),
+  );
+
+const lostResultError = (
+  { address, member, host }: PlannedChange,
+  to: string,
+  range: SourceRange,
+): Diagnostic =>
+  errorDiagnostic(
+    "run-once-host-changed",
+    "Step with run_once would lose its result",
+    `"${member}" would run again, on ${to} instead of ${host}. Its result cannot move between shards, under -engine with -refresh=false, or if its for_each depends on a step. To keep the result, put both hosts into one shard with "conn3x shards move", plan with a refresh, or keep ${host} as the first host. To run it again, forget it with "conn3x state rm '${address}'".`,
+    { range },
+  );
+
+/**
+ * Reports the steps of a circuit that leave the same host and run again. That is an error if they would keep their host or
+ * their result in another run.
+ */
 function warnAboutMoves(
   { changes, leftOut = [] }: Plan,
   steps: readonly LoadedResource[],
@@ -128,13 +165,21 @@ function warnAboutMoves(
   const byResource = Map.groupBy([...changes, ...leftOut], getResourceAddress);
   const moves = steps.flatMap(({ resource: { address, range } }) => {
     const own = byResource.get(address) ?? [];
-    const created = own.find(({ decision, after }) => decision.action === "create" && !isSkipped(after));
-    const stored = own.filter(({ before }) => !isNull(before));
+    const created = own.find(isRunAnew);
+    const stored = own.filter((one) => !isNull(one.before) && (one !== created || !one.movedFrom));
     const hosts = [...(runOnceHosts?.[address] ?? []), ...stored.map(({ host }) => host!)];
     const hasNeverRun = stored.length > 0 && stored.every(({ before }) => isSkipped(before));
     if (created === undefined || hosts.length === 0 || hosts.includes(created.host!) || hasNeverRun)
       return [];
-    return { circuit: created.circuit!, member: created.member!, from: hosts[0]!, to: created.host!, range };
+    const lost = findLostResult(stored, created);
+    return {
+      circuit: created.circuit!,
+      member: created.member!,
+      from: hosts[0]!,
+      to: created.host!,
+      range,
+      lost,
+    };
   });
   return [...Map.groupBy(moves, ({ circuit, from }) => `${circuit} ${from}`).values()].map((group) => {
     const { circuit, from, to, range } = group[0]!;
@@ -154,6 +199,8 @@ function warnAboutMoves(
         `${members} would run again, on ${to} instead of ${from}, because OpenTofu and Terraform always use the first host of the circuit. To stay on ${from}, ${pin}, or apply without -engine. To move, name ${to} in that block instead.`,
         { range },
       );
+    const lost = group.find((move) => move.lost)?.lost;
+    if (lost !== undefined) return lostResultError(lost, to, range);
     const cause = block
       ? `A circuit with a ${block} block runs such steps on its first host, so that they precede the changes on all other hosts.`
       : `The run_once steps of a circuit share one host, and an earlier one is stored on ${to}.`;
