@@ -42,7 +42,7 @@ import { createWeakeningCheck } from "./weakening-warnings.ts";
 export function withPlanReview(provider: Provider): Provider {
   let view = new PartialView();
   let checkWeakening = createWeakeningCheck();
-  const checkRepeatedRun = createRepeatedRunCheck();
+  let checkRepeatedRun: ReturnType<typeof createRepeatedRunCheck> = () => [];
   const checkAlias = createAliasCheck();
   const checkObstacle = createObstacleCheck();
   let checkHostChange: ReturnType<typeof createHostChangeCheck> = () => [];
@@ -69,6 +69,7 @@ export function withPlanReview(provider: Provider): Provider {
     // OpenTofu configures the provider again for the apply, in which it plans the same instances a second time.
     view = new PartialView();
     checkWeakening = createWeakeningCheck();
+    checkRepeatedRun = createRepeatedRunCheck(config);
     checkHostChange = createHostChangeCheck(config);
     return provider.configure(config);
   };

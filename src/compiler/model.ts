@@ -264,6 +264,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly literalKeys?: readonly string[] | undefined;
   /** Whether the step sets `run_once`, so that it runs on one host only. */
   readonly runOnce?: boolean;
+  /** Set by the engine for a member of a ready-made module, whose name the user has not chosen. */
+  readonly isReadyMade?: true;
   /**
    * The host that the step is delegated to, like Ansible's `delegate_to`. It is either a name from `hosts` or an object
    * with SSH settings.

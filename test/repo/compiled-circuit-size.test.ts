@@ -26,7 +26,7 @@ it("compiles the WordPress example without the code that its calls do not use", 
     .join("");
   expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
     {
-      "lines": 2308,
+      "lines": 2309,
       "tryCalls": 17,
     }
   `);
@@ -39,7 +39,7 @@ it("compiles the production example without the settings that its hosts do not h
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
-      "rootLines": 687,
+      "rootLines": 688,
       "tryCalls": 54,
     }
   `);

@@ -8,6 +8,7 @@ import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/s
 import { at, formatPath } from "../../values/path.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import type { Circuit, Configuration } from "../model.ts";
+import { readyMadeName } from "../source/module-source.ts";
 import { buildCallPath } from "./removal-settings.ts";
 import type { CircuitNameScope } from "./scope.ts";
 import { buildAt } from "./syntax-builder.ts";
@@ -46,13 +47,15 @@ export function buildStepAddress(step: StepDeclaration, scope: CircuitNameScope)
   );
 }
 
-/** Builds the provider's lists of `run_once` steps and renamed hosts, omitting the empty ones. */
+/** Builds the provider's lists of `run_once` steps, ready-made commands and renamed hosts, omitting the empty ones. */
 export function buildHostChangeSettings(circuits: readonly Circuit[], root: Members): readonly Attribute[] {
   const all = listCircuits(circuits, root);
+  if (all.length === 0) return [];
   const runOnce = all.map(([circuit, members]) => findRunOncePaths(circuit, members));
   const lists = {
     circuit_run_once: runOnce.flatMap(({ paths, isOrdered }) => (isOrdered ? [] : paths)),
     circuit_run_first: runOnce.flatMap(({ paths, isOrdered }) => (isOrdered ? paths : [])),
+    circuit_ready_made: listReadyMadeCommands(root),
     circuit_renamed_hosts: all.flatMap(([{ name, moved }]) =>
       moved.flatMap(({ hosts }) => (hosts ? `${name}/${hosts.to}` : [])),
     ),
@@ -63,6 +66,20 @@ export function buildHostChangeSettings(circuits: readonly Circuit[], root: Memb
     return build.attribute(name, build.tuple([...new Set(items)].map(build.string)));
   });
 }
+
+/** Lists the `loop_lock` of each command step in the ready-made modules that a configuration calls. */
+const listReadyMadeCommands = ({ resources, modules }: Members, isReadyMade = false): readonly string[] => [
+  ...resources.flatMap(({ origin }) =>
+    isReadyMade && origin?.role === "step" && origin.kind === "command"
+      ? `${origin.circuit}/${origin.member}`
+      : [],
+  ),
+  ...[...modules.values()].flatMap(({ source = "", configuration }) =>
+    configuration
+      ? listReadyMadeCommands(configuration, isReadyMade || readyMadeName(source) !== undefined)
+      : [],
+  ),
+];
 
 /** Lists the circuits that no other circuit calls. */
 const listCircuits = (

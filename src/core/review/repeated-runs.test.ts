@@ -2,12 +2,13 @@ import { expect, test } from "vitest";
 import { noChangeDecision } from "../../revision/decide-instance-action.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
+import { objectValue } from "../../values/value.ts";
 import { providerSchema } from "../index.ts";
 import { createRepeatedRunCheck } from "./repeated-runs.ts";
 
 /** Returns the severities of the diagnostics for the deletion of one instance and the creation of another. */
 function replace(kind: string, old: PlainObject, added: PlainObject = old): readonly string[] {
-  const [type, check] = [`conn3x_${kind}`, createRepeatedRunCheck()];
+  const [type, check] = [`conn3x_${kind}`, createRepeatedRunCheck(objectValue(new Map()))];
   const plan = (action: "delete" | "create", settings: PlainObject) => {
     const object = fromPlain(
       { ssh: { address: "192.0.2.1" }, ...settings },

@@ -1,18 +1,26 @@
 /** @module Reports a command, reboot or playbook that a direct run of OpenTofu or Terraform would repeat (rule C26). */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getStringAt } from "../../values/nested-values.ts";
+import { getFields, getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
+import type { Value } from "../../values/value.ts";
 import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { identifyMachine, identifyRun, parseStepAddress } from "../objects/work-identity.ts";
+import { listStrings } from "../provider-settings.ts";
 import type { Change } from "./change.ts";
 
-/** Returns a function to call for each change of a plan. It reports the second one of an equal deletion and creation. */
-export function createRepeatedRunCheck(): (change: Change) => readonly Diagnostic[] {
+/**
+ * Returns a function to call for each change of a plan. It reports the second one of an equal deletion and creation.
+ *
+ * @param config the provider's configuration
+ */
+export function createRepeatedRunCheck(config: Value): (change: Change) => readonly Diagnostic[] {
+  const repeatable = new Set<string | undefined>(listStrings(getFields(config)?.get("circuit_ready_made")));
   const planned = new Map<string, Set<string | undefined>>();
   return ({ type, decision: { action }, before, after }) => {
     if (action !== "create" && action !== "delete") return [];
     const object = action === "create" ? after : before;
+    if (repeatable.has(getStringAt(object, at("loop_lock")))) return [];
     const opposite = action === "create" ? "delete" : "create";
     const run = identifyRun(type, object);
     const machine = identifyMachine(object);

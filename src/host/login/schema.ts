@@ -404,6 +404,11 @@ export const providerBlock: BlockSchema = {
       description:
         "The `run_once` steps and modules that follow the first host of a rollout. Conn3x generates this list when it compiles circuits.",
     }),
+    circuit_ready_made: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The commands of the ready-made modules, which can safely run again after a rename. Conn3x generates this list when it compiles circuits.",
+    }),
     circuit_renamed_hosts: ofType(listOf(stringType), {
       optional: true,
       description:

@@ -3,13 +3,14 @@
  * This cannot happen at compile time, because each module is compiled independently of its callers.
  */
 
-import type { ModuleCall, Resource } from "../../../compiler/index.ts";
+import { type ModuleCall, type Resource, readyMadeName } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Attribute, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import type { SshSettingsArgument } from "../resources/setting-source-range.ts";
 
 /**
- * Returns the resource with the `run_once` and `tags` settings that it inherits from the enclosing module calls.
+ * Returns the resource with the `run_once` and `tags` settings that it inherits from the enclosing module calls. It also
+ * marks the members of ready-made modules.
  *
  * @param callers the enclosing module calls, innermost first
  */
@@ -17,9 +18,11 @@ export function withCallSettings(
   resource: Resource,
   callers: readonly { readonly call: ModuleCall }[],
 ): Resource {
-  const { origin } = resource;
+  if (resource.origin === undefined || callers.length === 0) return resource;
+  const isReadyMade = callers.some(({ call }) => readyMadeName(call.source ?? "") !== undefined);
+  const origin = { ...resource.origin, ...(isReadyMade && { isReadyMade }) };
   const members = callers.flatMap(({ call }) => call.member ?? []);
-  if (origin === undefined || members.length === 0) return resource;
+  if (members.length === 0) return { ...resource, origin };
   const all = [origin, ...members];
   const tags = origin.role === "step" ? [...new Set(all.flatMap((one) => one.tags ?? []))] : [];
   return {

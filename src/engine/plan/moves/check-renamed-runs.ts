@@ -1,6 +1,6 @@
 /** @module Refuses a plan that would repeat a command, reboot or playbook because its step has a new name (rule C26). */
 
-import { identifyMachine, identifyRun, isDelegated } from "../../../core/index.ts";
+import { identifyMachine, identifyRun, isDelegated, isReboot } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import { instanceAddress, withoutModuleKeys } from "../../../values/address.ts";
@@ -39,8 +39,13 @@ export function checkRenamedRuns(
   if (removed.length === 0) return [];
   const [byPlace, unpaired] = [Map.groupBy(removed, ({ run, place }) => run + place), new Set(removed)];
   const suggest = createMoveSuggester(changes.filter(({ decision }) => decision.action !== "delete"));
+  // The commands of the ready-made modules can safely run again if they have not been moved.
+  const isRepeatable = (change: PlannedChange): boolean =>
+    resources.get(getResourceAddress(change))?.resource.origin?.isReadyMade === true &&
+    !isReboot(change.type);
   const pairs = changes
     .filter(({ decision }) => decision.action === "create" && !isRecordedWithoutRunning(decision))
+    .filter((one) => !isRepeatable(one))
     .flatMap((one) => toRun(one, one.after))
     .flatMap((now) => {
       // A `run_once` step with a new name may be assigned to another host.

@@ -3,7 +3,7 @@
  * host is read, so the plan treats the result exactly like the moves of a `moved` block.
  */
 
-import { identifyAction, identifyObject, type Provider } from "../../../core/index.ts";
+import { identifyAction, identifyObject, type Provider, runsOnce } from "../../../core/index.ts";
 import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { type InstanceKey, splitResourceAddress } from "../../../values/address.ts";
@@ -102,7 +102,11 @@ function listAdded(
     // The instances of other shards stay unknown.
     const { owned: _, ...whole } = expansion;
     values.declare(resource, whole, type.objectType, (key) => decodeStored(search, resource, key));
-    for (const key of declared.origin === undefined ? [] : listInstanceKeys(expansion)) {
+    const { origin } = declared;
+    // A new name for a user's own command may be meant as another run (rule C26).
+    const needsBlock = origin?.role === "step" && !hasObject(type) && !origin.isReadyMade;
+    if (origin === undefined || needsBlock) continue;
+    for (const key of listInstanceKeys(expansion)) {
       if (state.objects(resource, key).length > 0) continue;
       const subject = getInstanceSubject(declared, resource, key, expansion);
       if (!hosts.has(subject.host) || !mayMove(resource, key, expansion)) continue;
@@ -125,16 +129,19 @@ function decodeStored({ loaded, provider, state }: MoveSearch, resource: string,
   return provider.upgradeState(type!, stored.schemaVersion, stored.attributes).value;
 }
 
-/** Returns {@link Candidate.identity}. A command, wait or reboot has no object that would identify it. */
+const hasObject = ({ name, schema }: ResourceTypeInfo): boolean => isObservable(schema) && !runsOnce(name);
+
+/** Returns {@link Candidate.identity}. A command, wait or reboot has no object, so its action identifies it. */
 function identify(
   type: ResourceTypeInfo,
   { role, host }: InstanceIdentity,
   object: Value,
 ): string | undefined {
-  const isStep = role === "step" && isObservable(type.schema);
-  const work = role === "handler" ? identifyAction(type, object) : isStep && identifyObject(type, object);
+  if (role !== "step" && role !== "handler") return undefined;
+  const isObject = role === "step" && hasObject(type);
+  const work = isObject ? identifyObject(type, object) : identifyAction(type, object);
   // Two steps with opposite conditions may declare the same object.
-  return work ? JSON.stringify([host, work, isStep && isDisabled(object)]) : undefined;
+  return work ? JSON.stringify([host, work, isObject && isDisabled(object)]) : undefined;
 }
 
 /**
