@@ -74,6 +74,7 @@ export type Event =
        */
       readonly runs?: boolean;
       readonly report?: ApplyResponse["report"];
+      readonly copies?: ApplyResponse["copies"];
       readonly at: number;
       readonly elapsed: number;
     }
@@ -84,6 +85,7 @@ export type Event =
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       readonly report?: ApplyResponse["report"];
+      readonly copies?: ApplyResponse["copies"];
       readonly at: number;
       readonly elapsed: number;
     }

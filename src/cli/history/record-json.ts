@@ -30,6 +30,7 @@ function expandRecord({ summary, changes }: RunRecord): object {
       freeze,
       movedFrom,
     } = group;
+    const copies = Map.groupBy(group.copies ?? [], ({ host }) => host ?? null);
     const reason = describeReasons(group);
     const explanation = {
       reason,
@@ -42,6 +43,7 @@ function expandRecord({ summary, changes }: RunRecord): object {
       type,
       paths,
       details,
+      copies: copies.get(host)?.map(({ id, path, directory }) => ({ id, path, directory })),
       action,
       ...explanation,
       result,

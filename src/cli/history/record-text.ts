@@ -55,7 +55,7 @@ function renderChanges(changes: readonly ChangeGroup[], isExpanded: boolean): st
     (isExpanded ? names.join(", ") : formatNameList(names)) || "-";
   const rows = changes.flatMap((group) => {
     const cells = [group.step, list(group.hosts), list(group.paths), group.action, group.result];
-    const [first = "", ...more] = listExplanations(group);
+    const [first = "", ...more] = listExplanations(group, isExpanded);
     return [[...cells, first], ...more.map((line) => [...cells.map(() => ""), line])];
   });
   return renderTable([["STEP", "HOSTS", "PATHS", "ACTION", "RESULT", "REASON"], ...rows]);
@@ -124,10 +124,25 @@ export function describeReasons({
   ]);
 }
 
-/** Returns a line with the reasons for a change and its error or freeze, followed by the lines of its details. */
-export function listExplanations(group: ChangeGroup): readonly string[] {
+/** Returns a line with the reasons for a change and its error or freeze, followed by the lines of its details and copies. */
+export function listExplanations(group: ChangeGroup, isExpanded = true): readonly string[] {
   const sentences = [describeReasons(group), group.error, group.freeze && describeFreeze(group.freeze)];
-  return [sentences.filter(Boolean).join(". "), ...(group.details ?? [])].filter(Boolean);
+  return [
+    sentences.filter(Boolean).join(". "),
+    ...(group.details ?? []),
+    ...describeCopies(group, isExpanded),
+  ].filter(Boolean);
+}
+
+/** The number of copies that are listed for one step without `-expand`. */
+const maxListedCopies = 10;
+
+function describeCopies({ copies = [] }: ChangeGroup, isExpanded: boolean): readonly string[] {
+  const shown = isExpanded ? copies : copies.slice(0, maxListedCopies);
+  const lines = shown.map(({ host, id, path }) => `copy ${id} of ${path}${host ? ` on ${host}` : ""}`);
+  return shown.length === copies.length
+    ? lines
+    : [...lines, `and ${copies.length - shown.length} more copies`];
 }
 
 const quoteArgument = (argument: string): string =>

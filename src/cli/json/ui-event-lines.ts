@@ -62,13 +62,19 @@ export function createEventLines(
             elapsed_seconds,
             ...(kept ? { kept } : {}),
             report: event.report,
+            copies: event.copies,
           });
         }
         case "apply_errored": {
           const { action } = event;
           const elapsed_seconds = getElapsedSeconds(event);
           const suffix = `${formatDeposedSuffix(event)}: ${actionNouns[action]} errored after ${elapsed_seconds}s`;
-          return hook(event, suffix, { action, elapsed_seconds, report: event.report }, "error");
+          return hook(
+            event,
+            suffix,
+            { action, elapsed_seconds, report: event.report, copies: event.copies },
+            "error",
+          );
         }
         case "apply_skipped":
           return hook(event, `: Not done: ${event.because}`, { reason: event.because }, "warn");

@@ -18,6 +18,7 @@ import { formatMemberPath } from "../../values/step-name.ts";
 import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { describeSkippedHosts } from "./circuits/targeting-and-rollout-lines.ts";
+import { keptCopiesTitle, renderKeptCopies } from "./kept-copies.ts";
 import { renderPendingHandlerAdvice } from "./pending-handler-advice.ts";
 import { collectHosts, describeUnreadAfterApply } from "./unrefreshed-hosts.ts";
 
@@ -28,6 +29,8 @@ export interface ApplyOutcomeRenderOptions {
   readonly results?: readonly AppliedChangeResult[];
   /** The format in which the plan was shown. Defaults to `circuits`. */
   readonly format?: "circuits" | "resources";
+  /** Whether to list every copy. Defaults to false. */
+  readonly expand?: boolean;
 }
 
 /**
@@ -61,7 +64,9 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: ApplyO
       renderPendingHandlerNotice(plan, outcome, hosts.notStarted) + renderMaintenanceNotice(outcome),
       width,
     );
-  return `${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
+  const copies = renderKeptCopies(options.results ?? [], options.expand);
+  const kept = copies === "" ? "" : `\n${keptCopiesTitle}:\n${copies}`;
+  return `${kept}${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
 }
 
 interface ApplyOutcomeSummary {

@@ -19,6 +19,7 @@ import { stateAppearances } from "./circuits/status-labels.ts";
 import { formatPlanCounts } from "./circuits/summary-counts.ts";
 import { renderRolloutOrder } from "./circuits/targeting-and-rollout-lines.ts";
 import { createDriftListing, driftSummary, findDriftedInstances } from "./drift.ts";
+import { keptCopiesTitle, renderKeptCopies } from "./kept-copies.ts";
 import { renderPendingHandlerAdvice } from "./pending-handler-advice.ts";
 import {
   belongsToCircuit,
@@ -97,6 +98,7 @@ export function applyReport(
   const appendices = [
     { title: "Hosts in maintenance", text: renderMaintenanceNotice(outcome).trim() },
     { title: "Pending handlers", text: advice },
+    { title: keptCopiesTitle, text: renderKeptCopies(results).trimEnd() },
   ].filter(({ text }) => text !== "");
   return { title, summary, listing: resultListing(plan, outcome, results), appendices };
 }

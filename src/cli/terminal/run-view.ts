@@ -108,7 +108,14 @@ function openTextView(
       log.close();
       const results = record.results(plan, outcome);
       publish(() => applyReport(plan, outcome, results));
-      terminal.out(renderOutcome(plan, outcome, { ...terminal, results, format: getPlanFormat(options) }));
+      terminal.out(
+        renderOutcome(plan, outcome, {
+          ...terminal,
+          results,
+          format: getPlanFormat(options),
+          expand: options.flag("expand"),
+        }),
+      );
       // As in OpenTofu, outputs are not shown after a failure.
       if (isComplete(outcome) && outcome.outputs.size > 0)
         terminal.out(`\nOutputs:\n\n${outputText(outcome.outputs)}`);

@@ -15,7 +15,8 @@ type SensitiveObject = readonly [object: Value, paths?: readonly Path[] | undefi
 
 /** The members of a response that may quote a secret. */
 type Messages = { readonly diagnostics: readonly Diagnostic[] } & Partial<
-  Pick<PlanResponse, "decision" | "deferredErrors" | "removalErrors"> & Pick<ApplyResponse, "report">
+  Pick<PlanResponse, "decision" | "deferredErrors" | "removalErrors"> &
+    Pick<ApplyResponse, "report" | "copies">
 >;
 
 export interface RequestMask {
@@ -49,8 +50,9 @@ export function maskRequest(
 }
 
 function maskMessages<R extends Messages>(secrets: SecretMasker, own: readonly string[], response: R): R {
-  const { diagnostics, decision, deferredErrors, removalErrors, report } = response;
-  const hasOtherMessages = (decision?.besides ?? deferredErrors ?? removalErrors ?? report) !== undefined;
+  const { diagnostics, decision, deferredErrors, removalErrors, report, copies } = response;
+  const hasOtherMessages =
+    (decision?.besides ?? deferredErrors ?? removalErrors ?? report ?? copies) !== undefined;
   if (diagnostics.length === 0 && !hasOtherMessages) return response;
   let masked = { ...response, diagnostics: secrets.hide(diagnostics, own) };
   if (decision?.besides) {
@@ -58,6 +60,10 @@ function maskMessages<R extends Messages>(secrets: SecretMasker, own: readonly s
     masked = { ...masked, decision: { ...decision, besides } };
   }
   if (report) masked = { ...masked, report: report.map((entry) => maskReportEntry(secrets, own, entry)) };
+  if (copies) {
+    const mask = secrets.createTextMask(own);
+    masked = { ...masked, copies: copies.map((copy) => ({ ...copy, path: mask(copy.path) })) };
+  }
   if (removalErrors) masked = { ...masked, removalErrors: secrets.hide(removalErrors, own) };
   if (deferredErrors)
     masked = { ...masked, deferredErrors: deferredErrors.map((one) => maskDeferredError(secrets, own, one)) };

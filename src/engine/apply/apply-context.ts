@@ -217,6 +217,7 @@ interface ApplyCompletionDetails {
   /** See `ApplyResponse.skipReason`. */
   readonly skipReason?: string | undefined;
   readonly report?: ApplyResponse["report"];
+  readonly copies?: ApplyResponse["copies"];
   /** The action that was actually performed, if it differs from the action that was started. */
   readonly as?: ApplyEventAction;
   /** The attributes of the resource instance after the action. */
@@ -270,6 +271,7 @@ export function emitApplyStart(
       elapsed: end - at,
       ...old,
       ...(details.report?.length && { report: details.report }),
+      ...(details.copies?.length && { copies: details.copies }),
     };
     if (kind === "apply_complete")
       events({

@@ -76,7 +76,7 @@ export async function applyInstance(
   const { plan } = final;
   if (plan.isNoOp) {
     const object = markedObject(type, existing!.object, plan.marks);
-    if (!checkPostconditions(context, instance, self, object, emitEnd)) return;
+    if (!checkPostconditions(context, instance, self, object, () => emitEnd("apply_errored"))) return;
     context.values.set(resource, key, object);
     emitEnd("apply_complete", { object: existing!.object, unchanged: true });
     return;
@@ -186,10 +186,12 @@ export function handleApplyResponse(
     ...checkProviderResult(instance, response),
   ];
   const hasFailed = hasErrors(problems);
+  const { report, copies } = response;
+  const emitFailure = (): void => emitEnd("apply_errored", { report, copies });
   storeResponse(context, instanceApply, response, hasFailed);
   if (hasFailed) {
     if (response.isHostUntouched) context.invalidation.withdraw(instance);
-    emitEnd("apply_errored", { report: response.report });
+    emitFailure();
     if (ignoreErrors) ignoreFailure(context, instance, plan, problems);
     else failInstance(context, instance, problems);
     return;
@@ -198,7 +200,7 @@ export function handleApplyResponse(
   postponeNotifications(context, instance, response);
   if (deposedKey !== undefined) context.deposedKeys.set(instance, deposedKey);
   const object = markedObject(type, response.state, plan.marks);
-  if (!checkPostconditions(context, instance, self, object, emitEnd)) return;
+  if (!checkPostconditions(context, instance, self, object, emitFailure)) return;
   context.values.set(resource, key, object);
   reportAll(context, locateDiagnostics(instance, problems));
   if (!isSkippedHandler && decision.action === "replace") context.counter.recordReplacement(instance);
@@ -206,7 +208,8 @@ export function handleApplyResponse(
   emitEnd("apply_complete", {
     object: response.state,
     skipReason: response.skipReason,
-    report: response.report,
+    report,
+    copies,
     unchanged:
       reportsNoChange(response) ||
       // Without all settings, the plan could not determine that the object was already up to date.
@@ -267,11 +270,11 @@ function checkPostconditions(
   instance: PlannedInstance,
   self: InstanceBindings,
   object: Value,
-  emitEnd: ReturnType<typeof emitApplyStart>,
+  emitFailure: () => void,
 ): boolean {
   const unmet = failedPostconditions(instance.loaded!, self, object, context.scopes);
   if (unmet.length === 0) return true;
-  emitEnd("apply_errored");
+  emitFailure();
   failInstance(context, instance, unmet);
   return false;
 }

@@ -87,7 +87,7 @@ export async function destroyObject(
     if (!failsAlone(instance, problems)) failureTracker.recordFailure(instance, because);
     // A retry needs the other circuits as they were, for example a load balancer that still lists the host.
     if (drainsRemovedHost(change)) failureTracker.blockOtherCircuits(instance, because);
-    emitEnd("apply_errored");
+    emitEnd("apply_errored", { copies: response.copies });
     const isUnreachable = problems.some(({ code }) => code === "host-unreachable");
     const advice = isOnGoneHost(instance) && isUnreachable ? [unreachableHostError(instance)] : [];
     failInstance(context, instance, [...problems, ...advice]);
@@ -96,7 +96,12 @@ export async function destroyObject(
   reportAll(context, locateDiagnostics(instance, problems));
   if (decision.action === "delete") recordIdleRevisions(context, instance, response);
   const kept = isCertainlyKept(decision) || response.kept === true || isForgotten;
-  emitEnd("apply_complete", { kept, idle: response.idle === "not_needed", skipReason: response.skipReason });
+  emitEnd("apply_complete", {
+    kept,
+    idle: response.idle === "not_needed",
+    skipReason: response.skipReason,
+    copies: response.copies,
+  });
   if (decision.action === "delete") context.counter.count(kept ? "kept" : "deleted");
   else if (deposed === undefined && !kept && subject.role !== "handler")
     context.counter.recordOldObjectDeleted(instance);

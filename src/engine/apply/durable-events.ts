@@ -43,11 +43,19 @@ export function createDurableEvents(store: StateStore, events: EventSink): Durab
       await queue;
       const { isSaved } = store;
       for (const event of held) {
-        const { subject, action, at, elapsed, deposed } = event;
+        const { subject, action, at, elapsed, deposed, copies } = event;
         events(
           isSaved
             ? event
-            : { kind: "apply_errored", subject, action, at, elapsed, ...(deposed && { deposed }) },
+            : {
+                kind: "apply_errored",
+                subject,
+                action,
+                at,
+                elapsed,
+                ...(deposed && { deposed }),
+                ...(copies && { copies }),
+              },
         );
       }
       return isSaved || held.length === 0 ? [] : [unsavedChangesError(held)];

@@ -129,6 +129,7 @@ export function* listAppliedChanges(
     yield {
       ...describeChange(change),
       ...(events.reports.has(change.address) && { details: events.reports.get(change.address) }),
+      copies: events.getCopies(change)?.map((copy) => ({ ...copy, host: change.host })),
       action,
       result: isHalfReplaced && !hasRun ? "failed" : result,
       error,

@@ -146,7 +146,13 @@ function createChangeMatcher({ hosts, steps }: ChangeFilter): ChangeMatcher {
     select: (groups) =>
       groups
         .filter(({ step }) => steps.length === 0 || matchesStep(step))
-        .map((group) => ({ ...group, hosts: group.hosts.filter(matchesHost) }))
+        .map((group) => ({
+          ...group,
+          hosts: group.hosts.filter(matchesHost),
+          ...(group.copies && {
+            copies: group.copies.filter(({ host }) => host === undefined || matchesHost(host)),
+          }),
+        }))
         .filter((group) => hosts.length === 0 || group.hosts.length > 0),
   };
 }

@@ -109,6 +109,12 @@ const changeGroupSchema = v.object({
   paths: v.optional(strings),
   /** The lines that the step's kind adds, such as `upgrade curl 7.88.1-10 -> 7.88.1-11`. */
   details: v.optional(strings),
+  /** The copies that the hosts have kept. They differ between hosts, but do not split a group. */
+  copies: v.optional(
+    listOf(
+      v.object({ host: v.optional(v.string()), id: v.string(), path: v.string(), directory: v.string() }),
+    ),
+  ),
   /** A verb, such as `create`, `update`, `delete` or `run`. */
   action: v.string(),
   reasons: v.optional(listOf(reasonSchema)),

@@ -3,6 +3,7 @@
 import { unmarkIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
+import type { FileCopy } from "../../values/file-copy.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import { type Event, isResultEvent } from "../event.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
@@ -25,6 +26,7 @@ export interface AppliedChangeResult {
    * The effect that the change actually had on the host. It can differ from the plan, for example if the change failed.
    */
   readonly effect: ChangeEffect;
+  readonly copies?: readonly FileCopy[];
 }
 
 /** The parts of a completion event that determine the result. */
@@ -50,8 +52,11 @@ export class ApplyEventRecorder {
 
   /** The titles in the report of each instance that has one, keyed by address. */
   readonly reports = new Map<string, readonly string[]>();
+  readonly #copies = new Map<string, FileCopy[]>();
 
   event(event: Event): void {
+    if (isResultEvent(event))
+      for (const copy of event.copies ?? []) this.#copies.getOrInsert(event.subject.address, []).push(copy);
     if (isResultEvent(event) && event.report?.length)
       this.reports.set(
         event.subject.address,
@@ -70,6 +75,12 @@ export class ApplyEventRecorder {
       skipReason,
     });
     this.#completions.set(event.subject.address, completion);
+  }
+
+  /** Returns the copies that the host has kept for a change so far, if there are any. */
+  getCopies({ address, deposed }: PlannedChange): readonly FileCopy[] | undefined {
+    // A deposed object shares the address of its instance, whose change lists the copies of both.
+    return deposed === undefined ? this.#copies.get(address) : undefined;
   }
 
   /** Returns the status of a change while the apply is still running, or undefined if the change has not finished. */
@@ -91,12 +102,16 @@ export class ApplyEventRecorder {
     const partlyDone = new Set(
       outcome.diagnostics.flatMap(({ code, address }) => (code === "failed-after-change" ? address : [])),
     );
-    return changes.map((change) => {
+    const getResult = (change: PlannedChange): AppliedChangeResult => {
       const completion = this.#completions.get(change.address);
       const status = unfinished.get(change.address);
       if (status === undefined) return toFinishedResult(change, completion);
       if (partlyDone.has(change.address)) return { change, status, effect: classifyEffect(change) };
       return { change, status, effect: isHalfReplaced(change, completion) ? "removed" : "none" };
+    };
+    return changes.map((change) => {
+      const copies = this.getCopies(change);
+      return copies === undefined ? getResult(change) : { ...getResult(change), copies };
     });
   }
 }

@@ -38,7 +38,7 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
   const changes = new Map(plan.changes.map((change) => [change.address, log.approved.withEvidence(change)]));
   const trackRunning = forwardProgress(log.approved, events);
   return (reported) => {
-    const event = toUpdateEvent(withReport(reported, log), changes);
+    const event = toUpdateEvent(withCopies(withReport(reported, log), log), changes);
     if (event === undefined) return;
     trackRunning(event);
     const step = event.kind === "apply_complete" ? changes.get(event.subject.address) : undefined;
@@ -74,6 +74,12 @@ function withReport(event: Event, { approved }: ProviderSideChannel): Event {
   return response
     ? { ...event, report: response.report, ...(reportsNoChange(response) && { unchanged: true }) }
     : event;
+}
+
+function withCopies(event: Event, { approved }: ProviderSideChannel): Event {
+  if (!isResultEvent(event)) return event;
+  const copies = approved.takeCopies(event.subject.address);
+  return copies === undefined ? event : { ...event, copies };
 }
 
 /** Reports the destroy of a step that is being disabled as its update, and drops the create that only records it. */

@@ -19,6 +19,7 @@ import { type RunEvidence, withRunEvidence } from "../../../revision/handlers/ru
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
 import type { Decision } from "../../../revision/plan-decision.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
+import type { FileCopy } from "../../../values/file-copy.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { indexPlannedObjects, type PlannedObjectIndex } from "../../../values/planned-object-index.ts";
@@ -45,6 +46,8 @@ export class ApprovedChanges {
 
   /** The responses that have a report, by address. */
   readonly reports = new Map<string, Pick<ApplyResponse, "report" | "idle">>();
+  /** The copies that no event has reported yet, by address. */
+  readonly #copies = new Map<string, FileCopy[]>();
   readonly evidence: Map<string, RunEvidence>;
 
   /** @param evidence the findings of the review, by address. Neither a saved plan nor that of a host batch has the data to find them again. */
@@ -68,6 +71,13 @@ export class ApprovedChanges {
     return this.wasIdle(change)
       ? (this.#idle.get(change.address) ?? change.decision.runEvidence?.obstacle?.reason)
       : undefined;
+  }
+
+  /** Returns the copies that the host has kept for an instance since the last call, if there are any. */
+  takeCopies(address: string): readonly FileCopy[] | undefined {
+    const copies = this.#copies.get(address);
+    this.#copies.delete(address);
+    return copies;
   }
 
   /** Sets the changes that the engine is about to apply. */
@@ -114,6 +124,7 @@ export class ApprovedChanges {
         .filter((path) => isUndeclaredSecret(schema, path)),
       onProgress: (progress) => this.onProgress?.(matches, progress),
     });
+    for (const copy of response.copies ?? []) this.#copies.getOrInsert(instance.address, []).push(copy);
     if (response.report) this.reports.set(instance.address, { report: response.report, idle: response.idle });
     if (response.idle === "not_needed" && (!isNull(planned) || instance.role === "handler"))
       for (const { address } of matches) this.#idle.set(address, response.skipReason);
