@@ -161,7 +161,7 @@ function listNamedPaths(
     [
       value("out"),
       "write",
-      ["compile", "fetch", "migrate ansible", "scan"].includes(command) ? "directory" : "file",
+      ["compile", "copies", "fetch", "migrate ansible", "scan"].includes(command) ? "directory" : "file",
     ],
     [
       command.startsWith("workspace ") && !untrustedCommands.includes(command) ? dataDirectory : undefined,

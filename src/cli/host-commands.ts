@@ -30,6 +30,7 @@ import {
   variableOptions,
 } from "./command-line/shared-options.ts";
 import { unmanagedOptions } from "./command-line/unmanaged-options.ts";
+import { copiesOptions, copyIdArgument } from "./copies/copies-options.ts";
 import { fetchOptions, fetchPathArgument } from "./fetch/fetch-options.ts";
 
 /** The commands that read or change hosts. */
@@ -200,5 +201,15 @@ export const hostCommands: readonly CommandDefinition[] = [
     args: [fetchPathArgument],
     options: [...fetchOptions, ...adHocOptions],
     load: async () => (await import("./commands/fetch.ts")).runFetch,
+  }),
+  command({
+    name: "copies",
+    summary: "List or fetch the copies of content that applies have replaced",
+    description:
+      "Before a step overwrites or deletes content that Conn3x did not write, the host keeps a copy. This command is read-only and does not lock the state. " +
+      "The exit code is 1 if a host fails, or if the copy cannot be fetched.",
+    args: [copyIdArgument],
+    options: [...copiesOptions, ...adHocOptions],
+    load: async () => (await import("./commands/copies.ts")).runCopies,
   }),
 ];

@@ -1,18 +1,14 @@
 /** @module Implements `conn3x fetch`, which copies files from the hosts into one local folder per host. */
 
 import { join } from "node:path";
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { TargetHost } from "../../engine/index.ts";
 import { fetchFiles } from "../../host/ssh/index.ts";
-import { makeDirectory } from "../../platform/files/make-directory.ts";
-import { parseSize } from "../../values/byte-size.ts";
-import { parseDuration } from "../../values/duration.ts";
 import type { AdHocOption } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, withHostRunner } from "../ad-hoc/host-runner.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { defaultMaxSize, defaultTimeout, type FetchOption } from "../fetch/fetch-options.ts";
-import { HostFolder } from "../fetch/host-folder.ts";
+import { type FetchOption, getTransferLimits } from "../fetch/fetch-options.ts";
+import { createOutputDirectory, HostFolder } from "../fetch/host-folder.ts";
 import { nameHostFolders } from "../fetch/local-names.ts";
 import { type FetchResult, fetchResultJson, fetchResultText } from "../render/fetch-result.ts";
 
@@ -42,8 +38,7 @@ async function fetchFromHosts(
   { hosts, forEach }: HostRunner,
   out: string,
 ): Promise<readonly FetchResult[]> {
-  const maxBytes = parseSize(options.value("max-size") ?? defaultMaxSize)!;
-  const timeout = parseDuration(options.value("timeout") ?? defaultTimeout)! / 1000;
+  const limits = getTransferLimits(options);
   const folders = new Map(
     [...nameHostFolders(hosts)].map(([target, name]) => [target, new HostFolder(join(out, name))]),
   );
@@ -58,7 +53,7 @@ async function fetchFromHosts(
     async run(target, session) {
       const folder = folders.get(target)!;
       try {
-        await fetchFiles(session, { host: target.host, pattern, maxBytes, timeout }, folder);
+        await fetchFiles(session, { host: target.host, pattern, ...limits }, folder);
         folder.checkNotEmpty(pattern);
       } finally {
         folder.discardPartialFile();
@@ -74,19 +69,6 @@ async function fetchFromHosts(
     },
   });
   return hosts.map(getResult);
-}
-
-function createOutputDirectory(out: string): Diagnostic | undefined {
-  try {
-    makeDirectory(out, 0o700);
-    return undefined;
-  } catch (error) {
-    return errorDiagnostic(
-      "output-directory-failed",
-      "Failed to create output directory",
-      `Could not create ${out}: ${systemErrorSentence(error)}`,
-    );
-  }
 }
 
 const missingOutError = errorDiagnostic(

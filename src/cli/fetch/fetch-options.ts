@@ -1,11 +1,12 @@
-/** @module Declares the argument and the options that only `conn3x fetch` has. */
+/** @module Declares the argument and the options of `conn3x fetch`. */
 
 import { posix } from "node:path";
 import { parseSize } from "../../values/byte-size.ts";
-import { checkDuration, type OptionSpec } from "../command-line/option.ts";
+import { parseDuration } from "../../values/duration.ts";
+import { checkDuration, type OptionSpec, type ParsedOptions } from "../command-line/option.ts";
 
-export const defaultMaxSize = "2G";
-export const defaultTimeout = "30m";
+const defaultMaxSize = "2G";
+const defaultTimeout = "30m";
 
 export const fetchPathArgument = {
   name: "PATH",
@@ -18,13 +19,7 @@ export const fetchPathArgument = {
   read: (text: string) => posix.resolve(text),
 };
 
-export const fetchOptions = [
-  {
-    kind: "value",
-    name: "out",
-    value: "DIR",
-    description: "Local directory that receives one folder per host (required)",
-  },
+export const transferLimitOptions = [
   {
     kind: "value",
     name: "max-size",
@@ -41,4 +36,27 @@ export const fetchOptions = [
   },
 ] as const satisfies readonly OptionSpec[];
 
+export const fetchOptions = [
+  {
+    kind: "value",
+    name: "out",
+    value: "DIR",
+    description: "Local directory that receives one folder per host (required)",
+  },
+  ...transferLimitOptions,
+] as const satisfies readonly OptionSpec[];
+
 export type FetchOption = (typeof fetchOptions)[number];
+
+export interface TransferLimits {
+  readonly maxBytes: number;
+  /** The time limit in seconds, or 0 for no limit. */
+  readonly timeout: number;
+}
+
+export const getTransferLimits = (
+  options: ParsedOptions<(typeof transferLimitOptions)[number]>,
+): TransferLimits => ({
+  maxBytes: parseSize(options.value("max-size") ?? defaultMaxSize)!,
+  timeout: parseDuration(options.value("timeout") ?? defaultTimeout)! / 1000,
+});

@@ -4,8 +4,10 @@
  */
 import { type BigIntStats, closeSync, fstatSync, lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { systemErrorText } from "../../diagnostics/system-error.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
 import type { FetchedPath, FetchOmission, FetchReceiver } from "../../host/ssh/index.ts";
+import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { temporaryPath } from "../../platform/files/replace-file.ts";
 import { mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "../../platform/files/write.ts";
 import { toLocalName } from "./local-names.ts";
@@ -169,4 +171,18 @@ function checkExistingDirectory(entry: BigIntStats): string | undefined {
   // Another user could replace a subdirectory with a link after this check.
   if (Number(entry.uid) !== process.geteuid?.()) return "belongs to another user";
   return (entry.mode & 0o002n) === 0n ? undefined : "is writable by all users";
+}
+
+/** Creates the private directory that receives the folders of the hosts. Returns an error if that fails. */
+export function createOutputDirectory(out: string): Diagnostic | undefined {
+  try {
+    makeDirectory(out, 0o700);
+    return undefined;
+  } catch (error) {
+    return errorDiagnostic(
+      "output-directory-failed",
+      "Failed to create output directory",
+      `Could not create ${out}: ${systemErrorSentence(error)}`,
+    );
+  }
 }

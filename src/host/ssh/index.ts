@@ -3,6 +3,7 @@
  * distinct set of SSH connection settings ({@link SshLoginSettings}). Failures are reported as {@link HostError}.
  */
 export { fetchFiles } from "./files/fetch-files.ts";
+export { fetchCopy, listCopies, type StoredCopy } from "./files/read-copies.ts";
 export type { FetchedPath, FetchOmission, FetchReceiver } from "./files/fetch-response.ts";
 export { putTree } from "./files/put-tree.ts";
 export type { HashedContent } from "./files/tree-upload-script.ts";

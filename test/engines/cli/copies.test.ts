@@ -10,8 +10,8 @@ beforeAll(async () => {
   program = await bundleProgram();
 });
 
-test.for(["embedded", ...findEngines().map(({ name }) => name)])(
-  "names the copies of an adoption, a repair and a destroy with -engine=%s",
+test.for([{ name: "embedded", program: "embedded" }, ...findEngines()])(
+  "names the copies of an adoption, a repair and a destroy with the engine $name",
   async (engine, { onTestFinished }) => {
     const site = await openSite();
     onTestFinished(() => site.remove());
@@ -26,13 +26,13 @@ test.for(["embedded", ...findEngines().map(({ name }) => name)])(
       expect(stdout).not.toContain("s3cret");
       return stdout;
     };
-    const options = ["-auto-approve", `-engine=${engine}`];
+    const options = ["-auto-approve", `-engine=${engine.program}`];
 
     mkdirSync(site.path("srv/site"), { recursive: true });
     writeFileSync(token, "adopted");
     const text = await conn3x("apply", ...options);
     expect(text).toContain(
-      `Copies of replaced content:\n  web1  ${findCopy("adopted")}  ${site.path("srv/site/token-")}`,
+      `Copies of replaced content:\n  web1  ${findCopy("adopted")}  (sensitive value)\n`,
     );
 
     writeFileSync(page, "repaired");

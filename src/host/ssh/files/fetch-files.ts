@@ -30,19 +30,21 @@ export const buildFetchScript = (token: string, pattern: string): Script =>
  * Reads a file, a directory tree or the matches of a glob as the become user, and passes each entry to `receiver`.
  * Nothing is written on the host, and the content never appears in the log.
  *
+ * @param buildScript returns the script that sends the entries, for files that are not stored under the requested path
  * @throws HostError if the request fails, or if the response is incomplete, malformed or too large
  */
 export async function fetchFiles(
   session: Session,
   request: FetchRequest,
   receiver: FetchReceiver,
+  buildScript = buildFetchScript,
 ): Promise<void> {
   const { host, pattern, timeout } = request;
   const token = `conn3x-${randomBytes(16).toString("hex")}`;
   const parser = createFetchResponseParser({ ...request, token }, receiver);
   const { status } = await session
     .run({
-      script: buildFetchScript(token, pattern).text,
+      script: buildScript(token, pattern).text,
       isBuiltIn: true,
       timeout,
       consumeStdout: parser.push,
