@@ -31,6 +31,7 @@ const certificateStep = (values: PlainObject = {}) =>
 const facts = (values: Partial<CertificateFacts> = {}): CertificateFacts => ({
   pem: undefined,
   holdsKey: false,
+  hasOtherContent: false,
   authorityPem: "",
   key: undefined,
   hasOpenssl: true,

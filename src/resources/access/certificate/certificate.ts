@@ -25,11 +25,13 @@ import {
   definiteValue,
   describeEach,
   errorAt,
+  foreignContentMarker,
   getPrivateFileRequirement,
   hasAnyChange,
   includesKey,
   isCreated,
   knownStrings,
+  lines,
   listOldValues,
   listRevertedDrift,
   type ModifyRequest,
@@ -316,11 +318,18 @@ function applyCertificate({
     ...adjust,
     ...generate,
     {
-      ...toScriptOperation(`issue ${path}`, buildIssueScript(desired, facts.authorityPem)),
+      ...toScriptOperation(
+        `issue ${path}`,
+        withCopyOfOtherContent(facts, buildIssueScript(desired, facts.authorityPem)),
+      ),
       needs,
     },
   ];
 }
+
+/** Has a script copy the certificate file first if it has other content, which is no drift. */
+const withCopyOfOtherContent = ({ hasOtherContent }: CertificateFacts, change: Script): Script =>
+  hasOtherContent ? lines([foreignContentMarker, change]) : change;
 
 /** Returns the condition under which the private key can be generated and read, if there is one. */
 function getKeyRequirement(
@@ -370,12 +379,15 @@ function removeCertificate(
     ...(pem === undefined || holdsKey ? [] : [prior.path]),
     ...(deletesKey(request) && prior.key_path !== null && !isShared(prior.key_path) ? [prior.key_path] : []),
   ];
-  return paths.map((path) => ({
-    do: "script",
-    script: removeFileAt(path, { follow: false }),
-    purpose: `remove ${path}`,
-    dedicatedChannel: false,
-  }));
+  return paths.map((path) => {
+    const removal = removeFileAt(path, { follow: false });
+    return {
+      do: "script",
+      script: path === prior.path ? withCopyOfOtherContent(request.facts, removal) : removal,
+      purpose: `remove ${path}`,
+      dedicatedChannel: false,
+    };
+  });
 }
 
 /** The record of a generated key is not shared with other certificates, because they may still need the key. */

@@ -32,6 +32,8 @@ export interface CertificateFacts {
   readonly pem: string | undefined;
   /** Whether the certificate file contains a private key, which writing a new certificate would destroy. */
   readonly holdsKey: boolean;
+  /** Whether the file has more than {@link pem}, such as a chain that someone has appended. Conn3x never writes that. */
+  readonly hasOtherContent: boolean;
   /** The CA certificate in PEM format, or an empty string if no CA is configured or found. */
   readonly authorityPem: string;
   readonly key: PathFacts | undefined;
@@ -95,10 +97,13 @@ export const certificateFacts = defineTextQuery<
         `needs the key ${keyPath}, which ${key.state === "unreadable" ? key.why : "is not a readable file"}`,
         key.state === "unreadable" ? key.cause : undefined,
       );
+    const text = getFileText(file!);
+    const pem = extractFirstPemBlock(text);
     const facts = {
       ...host,
-      pem: file!.content && extractFirstPemBlock(getFileText(file!)),
-      holdsKey: getFileText(file!).includes("PRIVATE KEY-----"),
+      pem: file!.content && pem,
+      holdsKey: text.includes("PRIVATE KEY-----"),
+      hasOtherContent: text.trim() !== pem.trim(),
       authorityPem: authority === undefined ? "" : extractFirstPemBlock(getFileText(authority)),
       key: keyFile,
     };
