@@ -6,7 +6,7 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import { secretEditMarker } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { metadataSettingNames } from "../../resources/framework/paths/settings.ts";
-import { isFileContent } from "../../resources/framework/text/file-content.ts";
+import { isFileContent, secretContentFlag } from "../../resources/framework/text/file-content.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -91,7 +91,7 @@ function locateSecrets({ kind, request }: CopyingChange): "any file" | "private 
 }
 
 const hasSecretFlag = (object: Value): boolean =>
-  typeof getFields(object)?.get("secret_intact")?.data === "boolean";
+  typeof getFields(object)?.get(secretContentFlag)?.data === "boolean";
 
 function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): LastWrite {
   const { context, kind, request } = change;
