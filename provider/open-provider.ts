@@ -6,6 +6,7 @@ import { isNull } from "../src/values/value.ts";
 import { withAdoptionWarnings } from "./adapters/adoption-warnings.ts";
 import { withBootWait } from "./adapters/boot-wait.ts";
 import { withDeferredFacts } from "./adapters/deferred-facts.ts";
+import { withEarlierRunWarnings } from "./adapters/earlier-run-warnings.ts";
 import { withoutEditedFileSizes } from "./adapters/edited-content.ts";
 import { createSettingsCheck } from "./adapters/embedded-only-settings.ts";
 import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
@@ -46,6 +47,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   withLostRunCheck,
   withSideEffectWarnings,
   withAdoptionWarnings,
+  withEarlierRunWarnings,
   withRunWarnings,
   // This compares the finished response with the saved plan.
   withLocalFileChecks,

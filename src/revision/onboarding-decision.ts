@@ -10,8 +10,17 @@ export interface OnboardingObstacle {
    * - `output_used`: an expression needs a result of the step, such as `stdout`.
    * - `guard`: the step's `creates` or `unless` does not show that its work is done.
    * - `no_evidence`: no step shows that the host has been configured.
+   * - `requested`: `-replace` names the command.
    */
-  readonly kind: "changes" | "uncertain" | "elsewhere" | "applied" | "output_used" | "guard" | "no_evidence";
+  readonly kind:
+    | "changes"
+    | "uncertain"
+    | "elsewhere"
+    | "applied"
+    | "output_used"
+    | "guard"
+    | "no_evidence"
+    | "requested";
   /** The address of the step, unless it is the handler or command itself. */
   readonly address?: string;
 }

@@ -1,5 +1,5 @@
 /** Tests `-adopt` with every engine on local hosts. Each command and handler appends to a log, which is the oracle. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -83,8 +83,9 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(plan).toMatch(
       /first .{0,80} bare will run for the first time; not adopted because config changes the/,
     );
+    expect(plan).toMatch(/build .{0,80} edited will run for the first time; not adopted because config/);
     expect(await apply("saved")).toBe(
-      ["build", "enable", "first", "reload", "restart"].map((one) => `${one}-bare ${one}-edited`).join(" "),
+      "build-bare build-edited enable-bare enable-edited first-bare reload-bare reload-edited restart-bare restart-edited",
     );
     await run("plan -detailed-exitcode");
     write("main.circuit.hcl", render('host.name == "done" ? "z" : "x"'));
@@ -134,8 +135,98 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("restart-a");
   });
 
+  /** Applies a circuit with a command on the hosts `a` and `b`, and then deletes the state. */
+  async function loseState(more = "") {
+    const steps = file("motd") + file("config") + command("seed") + more;
+    const project = setUp(circuit("a b", steps), "a/other b/other c/other");
+    await project.apply("-auto-approve");
+    for (const name of ["terraform.tfstate", "terraform.tfstate.backup"])
+      rmSync(join(project.directory, name), { force: true });
+    return { ...project, steps };
+  }
+
+  test("refuses to repeat a command without the state, and records it although a file differs", async () => {
+    const { write, run, apply, steps } = await loseState(
+      command("index", "triggers = { motd = step.motd.revision }"),
+    );
+    write("a/motd", "edited");
+    write("main.circuit.hcl", circuit("a b c", steps));
+    const refusal = await run("plan", 1);
+    expect(refusal).toContain("Command may already have run");
+    expect(refusal).toContain("web/seed on a, b (already in place: config and motd)");
+    expect(refusal).toContain("without running them, add -adopt.");
+    expect(await apply("-auto-approve", 1)).toBe("");
+    expect(await apply()).toBe("index-a index-c seed-c");
+    await run("plan -detailed-exitcode");
+  });
+
+  test("repeats the commands that -replace names, and no others", async () => {
+    const { run, apply } = await loseState(command("warm"));
+    const [, advice] = /To run them, add (.*?)\.( |$)/.exec(await run("plan -limit=a", 1))!;
+    expect(advice).toBe("-replace=web/seed -replace=web/warm");
+    expect(await run("plan -limit=a -replace=web/seed", 1)).not.toContain("web/seed");
+    expect(await apply(`-auto-approve -limit=a ${advice}`)).toBe("seed-a warm-a");
+    expect(await run("plan", 1)).toContain(`To run them, add ${advice} -limit=b.`);
+    await run("plan -adopt -replace=web/warm -limit=b -out=saved");
+    expect(await apply("saved")).toBe("warm-b");
+    await run("plan -detailed-exitcode");
+  });
+
+  test("needs no choice for a stock file, or for a command that is added to a managed host", async () => {
+    const steps = file("issue") + command("seed");
+    const { directory, write, apply } = setUp(circuit("a", steps), "a/issue a/extra");
+    utimesSync(join(directory, "a/issue"), 0, 0);
+    expect(await apply("-auto-approve")).toBe("seed-a");
+    write("main.circuit.hcl", circuit("a", file("extra") + command("added") + steps));
+    expect(await apply("-auto-approve")).toBe("added-a");
+  });
+
   // All engines share the rules that the remaining tests check.
   if (name !== "embedded") return;
+
+  test.each([
+    ["most files are missing", file("one") + file("two") + command("seed"), "seed-a"],
+    ["the command has a guard", command("seed", 'unless = "grep -q seed ${path.cwd}/log"'), "seed-a"],
+    ["the command belongs to a handler", file("one", notify()) + handler(), "restart-a"],
+    [
+      "a read decides on the command",
+      block("step", "mark", "stat", `path = ${path("mark")}`) +
+        command("seed", "", "when = !step.mark.exists"),
+      "seed-a",
+    ],
+  ])("needs no choice if %s", async (_, steps, ran) => {
+    expect(await setUp(circuit("a", file("config") + steps), "a/config").apply("-auto-approve")).toBe(ran);
+  });
+
+  test("needs no choice for a new circuit that shares a file with a managed one", async () => {
+    const base = circuit("a", file("config"), "base");
+    const { write, apply } = setUp(base, "a/other");
+    await apply("-auto-approve");
+    write(
+      "main.circuit.hcl",
+      base + circuit("a", `depends_on = [circuit.base]\n${file("config")}${command("seed")}`),
+    );
+    expect(await apply("-auto-approve")).toBe("seed-a");
+  });
+
+  test("needs no choice for a command of a ready-made module", async () => {
+    const call = `module "tls" {
+      source         = "conn3x//certificates"
+      authority_host = "a"
+      certificates   = { web = { reload = ["nginx"] } }
+    }\n`;
+    const names = [..."123456"].map((digit) => `f${digit}`);
+    const steps = names.map((name) => file(name)).join("") + call + command("seed");
+    const { run } = setUp(circuit("a", steps), names.map((name) => `a/${name}`).join(" "));
+    expect(await run("plan", 1)).toContain("To run them, add -replace=web/seed.");
+  });
+
+  test("states that a command whose output is used cannot be recorded", async () => {
+    const { run } = await loseState(file("copy", "", "step.seed.stdout"));
+    expect(await run("plan", 1)).toContain(
+      "-adopt still runs web/seed, because the configuration uses its output.",
+    );
+  });
 
   test("lets the output of a command decide only the steps that depend on it", async () => {
     const check = `run = "echo check-\${host.name} >>\${path.cwd}/log; test ! -e \${path.cwd}/\${host.name}/fault"`;
@@ -150,7 +241,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
           command("repair", "", failed) +
           file("report", failed) +
           block("step", "stop", "assert", "condition = false", "when = step.check.exit_code > 1") +
-          command("late", "", notify("reload")) +
+          command("late", "triggers = { repair = step.repair.revision }", notify("reload")) +
           handler() +
           handler("reload"),
       ),
@@ -191,7 +282,11 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
           file("config") +
           file("extra", `when = step.marker.exists\n${notify()}`) +
           command("init", `creates = ${path("config")}`, `when = !step.marker.exists\n${notify()}`) +
-          command("late", "", notify("reload")) +
+          command(
+            "late",
+            "triggers = { a = step.extra.revision, b = step.init.revision }",
+            notify("reload"),
+          ) +
           handler() +
           handler("reload"),
       ),
@@ -250,7 +345,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
 
   test("fails instead of using a read that a command has outdated", async () => {
     const { directory, run } = setUp(
-      circuit("bare", file("config") + command("init") + count + report),
+      circuit("bare", file("config") + command("init") + count + report + file("missing")),
       "bare/config",
     );
     expect(await run("apply -adopt -auto-approve", 1)).toContain("the result has changed");
@@ -319,7 +414,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(
       changes.find(({ address }: { address: string }) => address.endsWith('web__restart["a"]')).conn3x,
     ).toMatchObject({ effect: "recorded", adoption: { outcome: "recorded" } });
-    expect(await apply()).toBe("init-b init-b restart-b two-b");
+    expect(await apply()).toBe("restart-b two-b");
     await run("plan -detailed-exitcode");
   });
 
@@ -337,7 +432,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     );
     const plan = await run("plan -adopt");
     expect(plan).toMatch(/trivial .{0,120} no step shows that the host is already configured/);
-    expect(plan).toMatch(/token .{0,120} not adopted because the configuration uses its output/);
+    expect(plan).toMatch(/token .{0,120} runs only because the configuration uses its output/);
     expect(await apply()).toBe("alone-b token-c trivial-a");
   });
 
@@ -422,19 +517,17 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     for (const host of ["done", "unedited"]) write(`${host}/copy`, "x\ny\n");
     const identify = () => ["config", "copy"].map((one) => statSync(join(directory, "done", one)).ctimeMs);
     const before = identify();
-    const plan = await run("plan -limit=done");
+    const plan = await run("plan -limit=done -replace=web/init");
     expect(plan).toContain("To record them without running them, add -adopt.");
     expect(plan).not.toMatch(/and updated|receives the edits/);
-    expect(await apply()).toBe("init-unedited restart-unedited");
+    expect(await apply()).toBe("restart-unedited");
     expect(identify()).toEqual(before);
     expect(readFileSync(join(directory, "unedited/config"), "utf8")).toBe("port 2\nnew\n");
     await run("plan -detailed-exitcode");
   });
 
-  test("runs a shared handler for a bare host, and every command after a run_once step", async () => {
+  test("runs a shared handler and a run_once command for a bare host", async () => {
     expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
-    expect(await setUp(shared(""), "b/config c/config").apply()).toBe(
-      "migrate-a reload warm-a warm-b warm-c",
-    );
+    expect(await setUp(shared(""), "b/config c/config").apply()).toBe("migrate-a reload warm-a");
   });
 });

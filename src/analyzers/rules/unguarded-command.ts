@@ -11,7 +11,7 @@ export const unguardedCommand: BuiltInRule = {
   description: "Command has no run condition",
   severity: "warning",
   help:
-    "A command without a condition runs once and is then recorded as complete in the state. Conn3x cannot detect whether the command's changes were later undone. If the state is lost, the command runs again. " +
+    "A command without a condition runs once and is then recorded as complete in the state. Conn3x cannot detect whether the command's changes were later undone. If the state is lost, the command may run again. " +
     "Set `creates`, `unless`, `only_if` or `triggers`. Handlers and the steps of procedures do not need a condition.",
   example: {
     wrong: exampleStep("init", "command", { run: '"shop init"' }),

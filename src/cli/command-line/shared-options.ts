@@ -292,7 +292,7 @@ export const runOptions = [
     name: "replace",
     value: "STEP|ADDRESS",
     description:
-      "Force the replacement of this step on the selected hosts, or of this instance. For a handler, such as web/reload, this runs the handler. Can be repeated",
+      "Force the replacement of this step on the selected hosts, or of this instance. For a handler or a command, such as web/reload, this runs it. Can be repeated",
     ...instanceNameParser,
   },
 ] as const satisfies readonly OptionSpec[];

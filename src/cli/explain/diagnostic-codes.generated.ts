@@ -87,6 +87,7 @@ export const diagnosticCodes: readonly string[] = [
   "circuit-without-hosts",
   "comma-in-repository-url",
   "command-blocked",
+  "command-may-have-run",
   "command-timeout",
   "command-warning",
   "comparison-paths-require-json",

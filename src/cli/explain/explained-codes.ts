@@ -14,6 +14,7 @@ export const explainedCodes = [
   "backend-configuration-changed",
   "backend-init-required",
   "become-password-prompt-unavailable",
+  "command-may-have-run",
   "command-timeout",
   "command-warning",
   "conflicting-claims",

@@ -46,6 +46,7 @@ const obstacleTexts: Readonly<Record<OnboardingObstacle["kind"], (step: string) 
   output_used: () => "the configuration uses its output",
   guard: () => "its condition does not show that it is done",
   no_evidence: () => "no step shows that the host is already configured",
+  requested: () => "-replace names it",
 };
 
 /** Returns the advice for a first plan that finds most objects up to date but runs handlers or commands, or an empty string. */

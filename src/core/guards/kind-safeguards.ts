@@ -147,6 +147,12 @@ export function grantsAccess(type: string, object: Value): boolean {
   return findSafety(type)?.purpose === "access" || (typeof path === "string" && isAccessPath(path));
 }
 
+/** Checks whether a fresh host may have the kind's object with exactly the configured content. */
+export const mayBeStockFile = isOneOf("file");
+
+/** Checks whether applying a step of a resource type runs a script from the configuration. */
+export const runsUserScript = (type: string): boolean => findSafety(type)?.repair === "script";
+
 /** Checks whether a host on which a step is up to date must have been configured, which lets `-adopt` skip its commands. */
 export function provesConfiguration(type: string, read: (setting: string) => unknown): boolean {
   if (read("state") === "absent") return false;

@@ -42,6 +42,7 @@ import {
   preserveIgnoredSettings,
   withHostValues,
 } from "../adoption/ignored-settings.ts";
+import { isStockFile } from "../adoption/is-stock-file.ts";
 import { lockKey } from "../apply/apply-lock.ts";
 import { getDesiredSettings } from "../apply/decoded-step.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
@@ -133,6 +134,7 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
   return {
     ...findProblems(step, operations, reach, related),
     ...details,
+    ...(step.isStock && details.found === "as_wanted" && { isStock: true }),
     forecast: await getForecast(step, operations, details.besides?.pendingPaths),
     ...predictAttributes(step),
     reach,
@@ -147,16 +149,18 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
 async function inspectStep(step: CheckedStep) {
   const { context, kind, session, object, isNew, decision, config, prior, priorPrivate } = step;
   const purpose = isNew || hasCopiedContent(kind, prior) ? "plan_create" : "plan_check";
+  const isPlannedCreate = decision.action === "create" && context.walk.applyPhase !== "yes";
   const read = () =>
     Promise.all([
       context.facts.read(session, kind, object, purpose),
       context.machines.register(session),
       readStepExposure(step, step),
+      isPlannedCreate && isStockFile(context, session, kind, object),
       ...step.needs.map((need) => readNeed(context, session, need)),
     ]);
   // An apply plans each step again. The read must not see the half-done work of another step, such as unpacked packages.
   const lock = isWhollyKnown(config) ? lockKey(step, getDesiredSettings(kind, step)) : undefined;
-  const [found, machineWarning, file, ...needed] = await (lock
+  const [found, machineWarning, file, isStock, ...needed] = await (lock
     ? context.locks.withLock([], read, [lock])
     : read());
   const host = getHostIdentity(session);
@@ -167,6 +171,7 @@ async function inspectStep(step: CheckedStep) {
     found,
     machineWarning,
     file,
+    isStock,
     /** The facts for each of `needs`. */
     needed,
     /** Whether an interrupted run began to create the object, so that it is not adopted. */

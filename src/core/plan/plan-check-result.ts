@@ -25,6 +25,7 @@ export interface PlanCheckResult {
   /** Whether the object to be created already exists on the host, or undefined if that is unknown. */
   readonly existedBefore?: boolean;
   readonly found?: NonNullable<Decision["found"]>;
+  readonly isStock?: true;
   readonly existing?: NonNullable<Decision["existing"]>;
   readonly contents?: Decision["contents"];
   readonly fileDiffs?: Decision["fileDiffs"];

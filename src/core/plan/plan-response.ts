@@ -154,6 +154,7 @@ function getObjectFindings(checkResult: PlanCheckResult, fileDiffs: readonly Fil
   const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
   return {
     ...(checkResult.found === undefined ? {} : { found: checkResult.found }),
+    ...(checkResult.isStock && { isStock: checkResult.isStock }),
     ...(existing === undefined ? {} : { existing }),
     ...(contents === undefined ? {} : { contents }),
     ...(fileDiffs.length === 0 ? {} : { fileDiffs }),

@@ -32,6 +32,7 @@ import { checkRenamedRuns, type RemovedInstance } from "./moves/check-renamed-ru
 import { findDuplicateHosts } from "./objects/duplicate-hosts.ts";
 import { recordUnselected } from "./objects/untargeted-step-objects.ts";
 import { createValueInterner } from "./objects/value-interner.ts";
+import { isNewCommand } from "./onboarding/with-onboarding.ts";
 import { evaluateNamedValues, keepStoredIfUnknown, planOutputs } from "./outputs.ts";
 import { planResources } from "./plan-resources.ts";
 import { assemblePlan, type PlanningResult } from "./planning-result.ts";
@@ -86,7 +87,8 @@ export async function buildPlan(
   if (problems.failed) registerConfiguredInstances(selection, loaded);
   found.bypassed.register();
   unmatched.reportAll(selection.unknownNames());
-  reportUnknownReplacements(planning, unmatched);
+  if (problems.failed) return undefined;
+  const replace = resolveReplaceOption(options, planning, problems);
   if (problems.failed) return undefined;
   const deletes = await planDeletes(planning, problems);
   const ending = deletes.map(({ subject }) => subject);
@@ -102,7 +104,13 @@ export async function buildPlan(
     selection.coverage()?.failed,
   );
   if (problems.failed) return undefined;
-  const done = await assemblePlan({ ...planning, neighbours }, deletes, outputs, hostSchedules, problems);
+  const done = await assemblePlan(
+    { ...planning, neighbours, replace },
+    deletes,
+    outputs,
+    hostSchedules,
+    problems,
+  );
   const excluded = pendingRemovals(planning);
   problems.reportAll([
     ...checkMissedNotifications(done.plan.changes, [...excluded, ...listForeignPendingRemovals(planning)]),
@@ -224,7 +232,7 @@ function createPlanningState(
   return {
     ...options,
     ...found,
-    replace: resolveReplaceOption(options, found.refreshed, problems),
+    replace: withStoredReplacements(options, found.refreshed),
     values,
     scopes,
     evaluator: new CachingEvaluator(scopes),
@@ -282,42 +290,54 @@ function reportUnplannedImports(
   }
 }
 
-/** Returns the addresses for `-replace`, in which step names have been converted to the selected stored instances. */
+const listStored = (refreshed: RefreshedInstances) =>
+  [...refreshed].flatMap(([resource, instances]) =>
+    [...instances.values()].map(({ subject }) => ({ ...subject, resource })),
+  );
+
+/** Adds the addresses of the selected stored instances that the step names in `-replace` stand for. */
+function withStoredReplacements(
+  { replace, selection }: PlanningOptions,
+  refreshed: RefreshedInstances,
+): ReadonlySet<string> {
+  if (replace.size === 0) return replace;
+  const { addresses } = resolveReplacements(replace, listStored(refreshed), (one) =>
+    selection.includes(one.resource, one),
+  );
+  return replace.union(new Set(addresses));
+}
+
+/**
+ * Returns the addresses for `-replace`, and reports the values that match nothing. A value may name a new command, so
+ * all instances must have been planned.
+ */
 function resolveReplaceOption(
   { replace, selection, shard }: PlanningOptions,
-  refreshed: RefreshedInstances,
+  { refreshed, planned }: PlannerWorkingState,
   problems: DiagnosticCollector,
 ): ReadonlySet<string> {
   if (replace.size === 0) return replace;
-  const stored = [...refreshed].flatMap(([resource, instances]) =>
-    [...instances.values()].map(({ subject }) => ({ ...subject, resource })),
-  );
+  const newCommands = [...planned.values()].flat().filter(isNewCommand);
+  const candidates = [
+    ...listStored(refreshed),
+    ...newCommands.map(({ subject, resource }) => ({ ...subject, resource })),
+  ];
   const addresses = [...replace].flatMap((value) => {
-    const resolved = resolveReplacements([value], stored, (one) => selection.includes(one.resource, one));
+    const resolved = resolveReplacements([value], candidates, (one) => selection.includes(one.resource, one));
     const [problem] = resolved.problems;
     if (problem !== undefined && shard !== undefined) shard.unresolvedReplacements.set(value, problem);
     else problems.reportAll(resolved.problems);
     return resolved.addresses;
   });
+  const known = candidates.map(({ address }) => address);
+  (shard?.unmatched ?? problems).reportAll(checkReplaceAddresses(new Set(addresses), known));
   return new Set(addresses);
-}
-
-/** Reports `-replace` addresses that are not in the state. */
-function reportUnknownReplacements(
-  { replace, refreshed }: PlannerWorkingState,
-  problems: DiagnosticCollector,
-): void {
-  if (replace.size === 0) return;
-  const known = [...refreshed.values()].flatMap((instances) =>
-    [...instances.values()].map(({ subject }) => subject.address),
-  );
-  problems.reportAll(checkReplaceAddresses(replace, known));
 }
 
 /**
  * Returns an error for each `-replace` address that is not in the state.
  *
- * @param known the addresses of all stored instances
+ * @param known the addresses of all stored instances and new commands
  */
 export function checkReplaceAddresses(
   replace: Iterable<string>,

@@ -260,7 +260,8 @@ function expandInstances(
   const usesReads = loaded.uses.some((used) =>
     isLiveReadType(planning.loaded.resources.get(used)!.type.name),
   );
-  const isRecordable = planning.adopts === true && !getUsedResults(planning.loaded).has(address);
+  const recordsAll = planning.adopts === true && planning.replace.size === 0;
+  const isRecordable = recordsAll && !getUsedResults(planning.loaded).has(address);
   const keys = planning.bypassed.omit(address, listInstanceKeys(expansion));
   adaptOptimization(keys.length * planning.loaded.resources.size);
   const toInstance = (key: InstanceKey): InstanceToPlan => {

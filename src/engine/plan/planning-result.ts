@@ -92,7 +92,7 @@ export async function assemblePlan(
   const own = addresses.flatMap((address) => planned.get(address) ?? []);
   const imported = addresses.flatMap((address) => planning.shard?.findImported(address) ?? []);
   const configured = withReasons(own, imported.length === 0 ? own : [...own, ...imported]);
-  const all = [...deletions, ...withOnboarding(planning, deletions, configured)];
+  const all = [...deletions, ...withOnboarding(planning, deletions, configured, problems)];
   const { instances, verdicts } = await reviewInstances(planning, all, planning.neighbours, problems);
   const [deletes, others] = [instances.slice(0, deletions.length), instances.slice(deletions.length)];
   const left = [

@@ -48,7 +48,7 @@ export interface PlanningOptions {
   readonly selection: InstanceSelection;
   /** The unselected instances that do not have to be loaded. */
   readonly bypassedKeys: BypassedKeys;
-  /** The values of `-replace`. Step names are converted to instance addresses before any resource is planned. */
+  /** The values of `-replace`. The addresses that step names stand for are added before any resource is planned. */
   readonly replace: ReadonlySet<string>;
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;

@@ -146,7 +146,7 @@ export function stepNotFoundError(
 }
 
 /** Quotes a name that contains a key, so that it can be copied to a shell. */
-const quoteIfKeyed = (name: string): string => (name.includes("[") ? `'${name}'` : name);
+export const quoteIfKeyed = (name: string): string => (name.includes("[") ? `'${name}'` : name);
 
 const ambiguousNameError = (text: string, meanings: readonly string[]): Diagnostic =>
   errorDiagnostic(
@@ -175,7 +175,7 @@ export function listHosts(instances: readonly InstanceIdentity[]): string {
  * Converts the step names among the values of `-replace` to the addresses of the selected instances. Addresses are
  * returned unchanged.
  *
- * @param stored the instances in the state
+ * @param stored the instances in the state, and the commands that are planned to run for the first time
  * @param isSelected checks whether the run includes an instance, given options such as `-limit`
  */
 export function resolveReplacements<Instance extends InstanceIdentity>(

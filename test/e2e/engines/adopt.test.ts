@@ -42,6 +42,19 @@ describeLab("-adopt", () => {
     await fixture.run("apply -auto-approve");
     expect(await readLogs()).toEqual(["started stopped started", "started init stopped started"]);
   });
+
+  test("runs a command after a stock file, and refuses to repeat it without the state", async () => {
+    const content = JSON.stringify(await lab.hosts[0].must("cat /etc/issue.net"));
+    const stock = renderStep("issue", "file", `path = "/etc/issue.net" ; content = ${content}`);
+    const seed = renderStep("seed", "command", 'run = "echo seed >>/srv/seeds"');
+    const own = renderStep("own", "file", 'path = "/srv/own" ; content = "one"');
+    await createCircuitFixture(lab, stock + own + seed).run("apply -auto-approve");
+    const checkout = createCircuitFixture(lab, stock + own + seed);
+    expect(await checkout.run("apply -auto-approve", 1)).toContain("(already in place: own)");
+    await Promise.all(lab.hosts.map((host) => host.must("echo edited >/etc/issue.net")));
+    await checkout.run("apply -auto-approve -adopt");
+    for (const host of lab.hosts) expect(await host.must("cat /srv/seeds")).toBe("seed\n");
+  });
 });
 
 describeLab("-adopt in a sharded run", longTest, () => {
@@ -72,7 +85,7 @@ describeLab("-adopt in a sharded run", longTest, () => {
       await apply("-adopt");
       expect(await inspect(readLog)).toEqual([
         "started init migrate stopped started",
-        "started init",
+        "started",
         "started reloaded",
       ]);
       await run("plan -detailed-exitcode");

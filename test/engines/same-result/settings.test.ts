@@ -49,6 +49,18 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, engine)
     },
   );
 
+  test("warns in a plain plan about a command whose state is lost, and not about an added one", async () => {
+    const fleet = openFleet(engine, open(engine, {}), "plain");
+    const text = (...names: string[]) =>
+      circuit("web", file("a", "1"), ...names.map((name) => `step "${name}" {\n${logged(name)}\n}`));
+    const warning = "Command may already have run";
+    expect(await fleet.apply(text("seed"))).not.toContain(warning);
+    expect(await fleet.apply(text("seed", "added"))).not.toContain(warning);
+    fleet.remove("terraform.tfstate");
+    fleet.remove("terraform.tfstate.backup");
+    expect(await fleet.apply(text("seed"))).toContain(warning);
+  });
+
   test("refuses a plain plan that changes more hosts than the first batch", async () => {
     const module = `variable "v" {}\ncircuit "m" {\n${file("m", "${var.v}")}\n}`;
     const workspace = open(engine, { "m/main.circuit.hcl": module });

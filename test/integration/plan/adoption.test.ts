@@ -232,18 +232,19 @@ test("does not count a removal that turns out to be unnecessary", async () => {
 });
 
 test.each([
-  [2, 1, "a command", true],
-  [1, 1, "a command", false],
+  [2, 1, "a handler", true],
+  [1, 1, "a handler", false],
   [2, 1, "nothing", false],
 ])(
   "a first plan with %i equal and %i different files that runs %s suggests -adopt: %s",
   async (equal, different, runs, suggests) => {
     const circuit = createLocalCircuit();
+    const notify = runs === "nothing" ? "" : "notify = [handler.restart]";
     const files = Array.from({ length: equal + different }, (_, index) => {
       writeFileSync(circuit.path(`f${index}`), index < equal ? "a" : "b");
-      return step(`f${index}`, "file", [`path = "ROOT/f${index}"`, 'content = "a"']);
+      return step(`f${index}`, "file", [`path = "ROOT/f${index}"`, 'content = "a"'], notify);
     });
-    const command = runs === "nothing" ? "" : step("seed", "command", ['run = "true"']);
-    expect((await circuit.shown(files.join("") + command)).includes("-adopt")).toBe(suggests);
+    const handler = runs === "nothing" ? "" : 'handler "restart" {\ncommand { run = "true" }\n}\n';
+    expect((await circuit.shown(files.join("") + handler)).includes("-adopt")).toBe(suggests);
   },
 );

@@ -54,6 +54,22 @@ export const state: ExplanationTopic = {
       guide: "guides/state.md",
     },
     {
+      codes: ["command-may-have-run"],
+      title: "A command may already have run",
+      cause: [
+        "The state has no step of a circuit on a host, but the circuit's files and similar objects are already in place there. Usually the state is missing, or another tool has configured the host. A command without `creates` or `unless` would then run a second time.",
+      ],
+      fix: [
+        "Restore the state if you can. Otherwise, record the commands with `-adopt`, or name those that must run with `-replace`. You can combine both options:",
+      ],
+      example: shell("conn3x apply -adopt -replace=shop/warm_cache"),
+      notes: [
+        "The plan fails if at least one object with content of its own is up to date, and no more are missing than are up to date. Files that are older than `/etc/machine-id` came with the host and do not count, nor do those that an installer writes, such as `/etc/hostname`.",
+        "Conn3x cannot detect an earlier run if the selected steps include no such object. Handlers, the commands of ready-made modules, and commands whose `when` uses a read or the output of a command are not checked.",
+      ],
+      guide: "guides/state.md",
+    },
+    {
       codes: ["state-file-empty"],
       title: "The state file is empty",
       cause: [

@@ -2,12 +2,13 @@
  * @module Converts filters such as `-limit` and `-step` to `-target` addresses for OpenTofu or Terraform. To list the
  * available instances, it first runs a plan of the whole configuration without connecting to any host.
  */
+import { runsOnce } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
 import { isNull } from "../../../values/value.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import { checkMissedNotifications } from "../../plan/unapplied-instances.ts";
-import type { Plan } from "../../plan.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 import { isSelective, type RunFilterOptions } from "../../select/selection-options.ts";
 import { isStepName, resolveReplacements } from "../../select/step-reference.ts";
 import type { EngineSession } from "../program/engine-session.ts";
@@ -67,9 +68,9 @@ export async function resolveSelection(
   const { loaded } = getKnown();
   const facts = { mode, refresh: false, isPartial: false, diagnostics: [] };
   const fullPlan = convertEnginePlan(json, facts, attached.log, loaded);
-  const stored = fullPlan.changes.filter(({ before }) => !isNull(before));
+  const replaceable = fullPlan.changes.filter(isReplaceable);
   if (!isSelective(options)) {
-    const { addresses, problems } = resolveReplacements(replace, stored, () => true);
+    const { addresses, problems } = resolveReplacements(replace, replaceable, () => true);
     return { replace: addresses, problems };
   }
   const subjects = createSubjectResolver(options.configuration);
@@ -80,7 +81,7 @@ export async function resolveSelection(
     subjects,
     mode: options.mode,
   });
-  const replaced = resolveReplacements(replace, stored, ({ address }) => targets.includes(address));
+  const replaced = resolveReplacements(replace, replaceable, ({ address }) => targets.includes(address));
   return {
     targets,
     inventory,
@@ -89,6 +90,9 @@ export async function resolveSelection(
     problems: targets.problems.length > 0 ? targets.problems : replaced.problems,
   };
 }
+
+/** Checks whether `-replace` may name an instance: one that is in the state, or a new command. */
+export const isReplaceable = ({ type, before }: PlannedChange): boolean => !isNull(before) || runsOnce(type);
 
 /**
  * Returns a no-op change for each instance in the state that options such as `-limit` or `-step` exclude from the run.

@@ -1,16 +1,41 @@
-/** @module Applies the rules of `-adopt` to the plan of OpenTofu or Terraform (rule C18). */
+/** @module Applies the rules for configured hosts to the plan of OpenTofu or Terraform (rule C18). */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { OnboardingDecision } from "../../../revision/onboarding-decision.ts";
 import { memoize } from "../../../values/memoize.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import { expandResource } from "../../evaluate/resources/instance-expansion.ts";
+import { checkEarlierRuns } from "../../plan/onboarding/check-earlier-runs.ts";
 import { decideOnboarding } from "../../plan/onboarding/decide-onboarding.ts";
+import type { OnboardingInput } from "../../plan/onboarding/onboarding-input.ts";
 import { listSharedHandlerOrigins } from "../../plan/shared-handler-origins.ts";
 import type { Plan } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 
-/** Returns the plan with its onboarding decisions. */
-export function withOnboarding(plan: Plan, { loaded, scope }: StaticallyKnownConfiguration): Plan {
+/**
+ * Returns the plan with its onboarding decisions.
+ *
+ * @param replace the addresses of `-replace`
+ */
+export const withOnboarding = (
+  plan: Plan,
+  known: StaticallyKnownConfiguration,
+  replace: readonly string[] | undefined,
+): Plan => addDecisions(plan, decideOnboarding(toInputs(plan, known, replace), known.loaded));
+
+/** Returns the error for a plan without `-adopt` whose new commands have probably run. */
+export const checkNewCommands = (
+  plan: Plan,
+  known: StaticallyKnownConfiguration,
+  replace: readonly string[] | undefined,
+): readonly Diagnostic[] => checkEarlierRuns(toInputs(plan, known, replace), known.loaded);
+
+function toInputs(
+  plan: Plan,
+  { loaded, scope }: StaticallyKnownConfiguration,
+  replace: readonly string[] | undefined,
+): readonly OnboardingInput[] {
+  const requested = new Set(replace);
   const expand = memoize(
     ({ resource, module }: LoadedResource) =>
       expandResource(
@@ -18,14 +43,14 @@ export function withOnboarding(plan: Plan, { loaded, scope }: StaticallyKnownCon
         scope(() => {}, module),
       ).expansion,
   );
-  const inputs = plan.changes.map((change) => {
+  return plan.changes.map((change) => {
     const resource = getResourceAddress(change);
     const handler = change.isShared && loaded.resources.get(resource);
     const targets = handler && expand(handler);
     const each = targets?.kind === "each" ? targets.entries.get(String(change.key)) : undefined;
-    return { ...change, resource, origins: listSharedHandlerOrigins(each) };
+    const isRequested = requested.has(change.address);
+    return { ...change, resource, isRequested, origins: listSharedHandlerOrigins(each) };
   });
-  return addDecisions(plan, decideOnboarding(inputs, loaded));
 }
 
 /** Adds the decisions of the approved plan to the plan of one host batch. */

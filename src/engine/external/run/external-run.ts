@@ -5,7 +5,6 @@
 
 import { type Configuration, findUnmarkedDecryptionCalls } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { isNull } from "../../../values/value.ts";
 import { checkMaintenance } from "../../embedded/maintenance-warnings.ts";
 import type { RunAwaitingApply } from "../../embedded/run.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
@@ -31,6 +30,7 @@ import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-error
 import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
 import {
   checkUnselectedRemovals,
+  isReplaceable,
   listUnselectedInstances,
   type ResolvedTargetSelection,
   resolveSelection,
@@ -38,7 +38,7 @@ import {
 import { reviewEnginePlan } from "../plan/review-engine-plan.ts";
 import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/static-configuration.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
-import { withOnboarding } from "../plan/with-onboarding.ts";
+import { checkNewCommands, withOnboarding } from "../plan/with-onboarding.ts";
 import { type EngineSession, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
@@ -211,7 +211,7 @@ async function planInSession(
             ...facts,
             log: log.serialise(coverage),
             plugins: pluginChecksums(),
-            ...(options.adopts && { adopts: true }),
+            ...(options.adopts && { adopts: true, replace }),
             workspace: selectedWorkspace(process.env),
           })
         : [unavailable ?? rolloutNotSavableError],
@@ -235,11 +235,11 @@ async function checkAndNarrowPlan(
   const selectionErrors = targets === undefined ? [] : checkPlanWithinSelection(fullPlan, options, targets);
   if (hasErrors(selectionErrors)) return { refusals: selectionErrors };
   const changes = [...fullPlan.changes, ...listUnselectedInstances(fullPlan, everything)];
-  const stored = changes.filter(({ before }) => !isNull(before)).map(({ address }) => address);
+  const replaceable = changes.filter(isReplaceable).map(({ address }) => address);
   const refusals = [
     ...(fullPlan.mode === "normal" ? checkMissingHosts(options.configuration, fullPlan.changes) : []),
     ...checkUnselectedRemovals(fullPlan, everything),
-    ...checkReplaceAddresses(options.replace ?? [], stored),
+    ...checkReplaceAddresses(options.replace ?? [], replaceable),
   ];
   if (hasErrors(refusals)) return { refusals };
   const selected = new Set(fullPlan.changes.map(({ address }) => address));
@@ -249,7 +249,7 @@ async function checkAndNarrowPlan(
     ? warnAboutRemovedHosts(retained, (change) => isHostListed(loaded, change))
     : retained;
   const { plan: whole, errors } = await reviewEnginePlan(
-    options.adopts ? withOnboarding(reachable, known) : reachable,
+    options.adopts ? withOnboarding(reachable, known, options.replace) : reachable,
     log,
     loaded,
     excluded,
@@ -259,6 +259,7 @@ async function checkAndNarrowPlan(
     ...mergeErrorsAcrossHosts(errors),
     ...checkHostAliases(whole.changes),
     ...checkRenamedRuns(whole.changes, removals, loaded),
+    ...(options.adopts ? [] : checkNewCommands(reachable, known, options.replace)),
   ];
   if (failures.length > 0) return { refusals: failures };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);

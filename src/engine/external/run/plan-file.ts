@@ -31,6 +31,8 @@ export interface SavedPlanMetadata extends PlanMetadata {
   readonly workspace?: string;
   /** Set if the plan was created with `-adopt`. */
   readonly adopts?: true;
+  /** With `-adopt`, the addresses of `-replace`. The commands among them run instead of being recorded. */
+  readonly replace?: readonly string[];
 }
 
 export type ReadEnginePlanResult =

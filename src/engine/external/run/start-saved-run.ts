@@ -56,7 +56,11 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     const plan =
       facts === undefined
         ? (await reviewEnginePlan(keepRetainedObjects(saved, loaded, log), log, loaded)).plan
-        : reviewSavedPlan(facts.adopts ? withOnboarding(saved, configured) : saved, log, loaded);
+        : reviewSavedPlan(
+            facts.adopts ? withOnboarding(saved, configured, facts.replace) : saved,
+            log,
+            loaded,
+          );
     if (!options.includesFrozen) watchFreezes(log, plan, loaded);
     return createSinglePassRun(session, options, path, plan, loaded);
   });

@@ -11,27 +11,13 @@ import { hasOnlyOnboardedRevisions, isOnboardedRevision } from "../../../revisio
 import type { OnboardingDecision, OnboardingObstacle } from "../../../revision/onboarding-decision.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
 import { memoize } from "../../../values/memoize.ts";
-import { getFields } from "../../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
-import type { PlannedChange } from "../../plan.ts";
 import { getRevision } from "../idle-revisions.ts";
+import { findEarlierRuns } from "./find-earlier-runs.ts";
 import { findUsedResults } from "./find-used-results.ts";
-
-/** The parts of a planned change that the decision depends on. */
-export interface OnboardingInput
-  extends Pick<
-    PlannedChange,
-    "address" | "type" | "circuit" | "host" | "role" | "isShared" | "decision" | "before" | "after"
-  > {
-  readonly resource: string;
-  /** Whether an earlier apply began to create the instance. */
-  readonly isInterrupted?: boolean;
-  /** Set for an instance of another shard. Its decision lacks the content that was found on the host. */
-  readonly isForeign?: true;
-  /** The hosts that notify a shared handler. The default is all hosts. */
-  readonly origins?: readonly string[] | undefined;
-}
+import { getLocation, isNew, type OnboardingInput } from "./onboarding-input.ts";
 
 /**
  * Returns the decisions for the instances that `-adopt` affects, by address.
@@ -67,14 +53,9 @@ function toDecision(
   return { outcome: "recorded", ...(unless.size > 0 && { unless: [...unless] }) };
 }
 
-const getLocation = ({ circuit, host }: OnboardingInput): string => JSON.stringify([circuit, host]);
-
 const getRole = ({ type, after }: OnboardingInput) => getOnboardingRole(type, after);
 
 const isSkipped = ({ after }: OnboardingInput): boolean => wasSkipped(getFields(after));
-
-const isNew = ({ decision: { action, reasons }, isInterrupted }: OnboardingInput): boolean =>
-  action === "create" && !isInterrupted && !reasons.some(({ kind }) => kind === "gone");
 
 const isStepUpToDate = ({ decision }: OnboardingInput): boolean => isUpToDate(decision);
 
@@ -112,6 +93,8 @@ class OnboardingPlanner {
   readonly #deletionsByCircuit: ReadonlyMap<string | undefined, readonly OnboardingInput[]>;
   readonly #runOnceByCircuit: ReadonlyMap<string | undefined, readonly string[]>;
   readonly #usedResults: ReadonlySet<string>;
+  /** The commands that have run on their hosts. A step that differs does not make them run again. */
+  readonly #earlierRuns: ReadonlyMap<OnboardingInput, unknown>;
   readonly #decisions = new Map<OnboardingInput, OnboardingDecision | undefined>();
   readonly #locationObstacles = new Map<string, OnboardingObstacle | undefined>();
   readonly #active = new Map<string, ReadonlyMap<string | undefined, readonly OnboardingInput[]>>();
@@ -133,6 +116,7 @@ class OnboardingPlanner {
       (address) => this.#getOrigin(address)!.circuit,
     );
     this.#usedResults = findUsedResults(loaded);
+    this.#earlierRuns = findEarlierRuns(changes, loaded, true);
     this.#positions = new Map([...loaded.resources.keys()].map((address, i) => [address, i]));
   }
 
@@ -182,6 +166,7 @@ class OnboardingPlanner {
   }
 
   #decideCommand(command: OnboardingInput): OnboardingDecision {
+    if (command.isRequested) return { outcome: "runs", obstacle: { kind: "requested" } };
     const decision = toDecision(this.#listCommandObstacles(command), command);
     if (!this.#usedResults.has(command.resource)) return decision;
     return decision.outcome === "recorded"
@@ -190,11 +175,24 @@ class OnboardingPlanner {
   }
 
   #listCommandObstacles(command: OnboardingInput): readonly OnboardingObstacle[] {
+    if (this.#earlierRuns.has(command)) return this.#listTriggerObstacles(command);
     const obstacle = this.#findLocationObstacle(command);
     if (obstacle !== undefined) return [obstacle];
     return this.#listUncertain(command)
       .filter((step) => this.#precedes(step, command))
       .map(({ address }) => ({ kind: "uncertain", address }));
+  }
+
+  /** Lists the steps that may change the `triggers` of a command, which would then run again with a state too. */
+  #listTriggerObstacles(command: OnboardingInput): readonly OnboardingObstacle[] {
+    if (isWhollyKnown(getFields(command.after)!.get("triggers")!)) return [];
+    return this.#loaded.resources.get(command.resource)!.uses.flatMap((resource) => {
+      const byHost = this.#indexActive(resource);
+      const { circuit, runOnce } = this.#getOrigin(resource) ?? {};
+      if (circuit === this.#getOrigin(command.resource)?.circuit && !runOnce)
+        return (byHost.get(command.host) ?? []).flatMap((step) => this.#findNotification(step) ?? []);
+      return this.#listFirstObstacle(byHost).map(toRemoteObstacle);
+    });
   }
 
   #decideHandler(handler: OnboardingInput): OnboardingDecision | undefined {
@@ -301,11 +299,7 @@ class OnboardingPlanner {
       // This entry ends the recursion if the commands of two circuits refer to each other.
       this.#locationObstacles.set(location, { kind: "changes", address: command.address });
       const obstacle = this.#checkLocation(command);
-      // The apply can check only the steps of the same circuit and host.
-      this.#locationObstacles.set(
-        location,
-        obstacle?.kind === "uncertain" ? { ...obstacle, kind: "elsewhere" } : obstacle,
-      );
+      this.#locationObstacles.set(location, obstacle && toRemoteObstacle(obstacle));
     }
     return this.#locationObstacles.get(location);
   }
@@ -349,6 +343,10 @@ class OnboardingPlanner {
       .slice(0, 1),
   );
 }
+
+/** The apply can check only the steps of the same circuit and host, so any other uncertain step prevents recording. */
+const toRemoteObstacle = (obstacle: OnboardingObstacle): OnboardingObstacle =>
+  obstacle.kind === "uncertain" ? { ...obstacle, kind: "elsewhere" } : obstacle;
 
 const isLeftOnHost = ({ decision }: OnboardingInput): boolean =>
   decision.action === "delete" && decision.keeps !== undefined;

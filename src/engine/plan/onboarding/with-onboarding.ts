@@ -1,18 +1,34 @@
-/** @module Adds the decisions of `-adopt` to the instances that the embedded engine has planned. */
+/** @module Applies the rules for configured hosts to the instances that the embedded engine has planned (rule C18). */
 
+import { runsOnce } from "../../../core/index.ts";
+import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { type PlannedInstance, toActionChange } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
 import { listSharedHandlerOrigins } from "../shared-handler-origins.ts";
-import { decideOnboarding, type OnboardingInput } from "./decide-onboarding.ts";
+import { checkEarlierRuns } from "./check-earlier-runs.ts";
+import { decideOnboarding } from "./decide-onboarding.ts";
+import type { OnboardingInput } from "./onboarding-input.ts";
 
-/** Returns the configured instances with their onboarding decisions. Without `-adopt`, it returns them unchanged. */
+/**
+ * Returns the configured instances with their onboarding decisions. Without `-adopt`, it returns them unchanged, and
+ * reports the commands that have probably run.
+ */
 export function withOnboarding(
-  { adopts, loaded, shard }: Pick<PlannerWorkingState, "adopts" | "loaded" | "shard">,
+  { adopts, loaded, shard, replace }: Pick<PlannerWorkingState, "adopts" | "loaded" | "shard" | "replace">,
   deletions: readonly PlannedInstance[],
   configured: readonly PlannedInstance[],
+  problems: DiagnosticCollector,
 ): readonly PlannedInstance[] {
-  if (!adopts) return configured;
-  const decisions = decideOnboarding([...deletions, ...configured].map(toInput), loaded, (resource) =>
+  if (!adopts && !configured.some(isNewCommand)) return configured;
+  const inputs = [...deletions, ...configured].map((instance) => ({
+    ...toInput(instance),
+    isRequested: replace.has(instance.subject.address),
+  }));
+  if (!adopts) {
+    problems.reportAll(checkEarlierRuns(inputs, loaded, shard !== undefined));
+    return configured;
+  }
+  const decisions = decideOnboarding(inputs, loaded, (resource) =>
     (shard?.importResource(resource) ?? []).map((instance) => ({ ...toInput(instance), isForeign: true })),
   );
   return configured.map((instance) => {
@@ -22,6 +38,10 @@ export function withOnboarding(
       : { ...instance, decision: { ...instance.decision, onboarding } };
   });
 }
+
+/** Checks whether an instance is a command or reboot that is planned to run for the first time. */
+export const isNewCommand = ({ decision, type }: PlannedInstance): boolean =>
+  decision.action === "create" && runsOnce(type.name);
 
 const toInput = (instance: PlannedInstance): OnboardingInput => ({
   ...instance.subject,
