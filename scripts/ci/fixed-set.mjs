@@ -14,6 +14,7 @@ export const fixedSet = findTestFiles([
   "test/contract/wire",
 
   // Lost data
+  "test/contract/foreign-content",
   "test/contract/import",
   "test/contract/killed-creates",
   "test/contract/killed-deletes",

@@ -23,16 +23,10 @@ const provider = { directory: join(import.meta.dirname, "../../dist/provider") }
 const isGeneratedByEngine = (type: string): boolean =>
   type === "conn3x_file" || contracts.get(type)!.notGenerated !== undefined;
 
-/**
- * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
- * lab-specific cases runs its general cases. `scripts/ci/jobs.mjs` selects these tests by their titles.
- *
- * @param file the caller's `import.meta.filename`
- * @returns a function that returns the host, for use in further suites
- */
-export function labContractSuite(lab: TestHosts, file: string): () => ContractHost {
+/** Returns a getter for the first lab host, which may only be called inside tests and hooks. */
+export function createLabStage(lab: TestHosts): () => ContractHost {
   let roots = 0;
-  const stage = (): ContractHost => {
+  return () => {
     const [host] = lab.hosts;
     return {
       ssh: {
@@ -53,6 +47,17 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
       },
     };
   };
+}
+
+/**
+ * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
+ * lab-specific cases runs its general cases. `scripts/ci/jobs.mjs` selects these tests by their titles.
+ *
+ * @param file the caller's `import.meta.filename`
+ * @returns a function that returns the host, for use in further suites
+ */
+export function labContractSuite(lab: TestHosts, file: string): () => ContractHost {
+  const stage = createLabStage(lab);
   const belongsHere = ({ type }: { readonly type: string }): boolean =>
     (contracts.get(type)!.labTest ?? "contract.test.ts") === relative(import.meta.dirname, file);
   const unsupported = unsupportedKinds.filter((row) => row.profile === selectedProfile() && belongsHere(row));
