@@ -30,11 +30,13 @@ import { type RemovalRequest, readRemovalFacts } from "../objects/removal-facts.
 import { releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { changesId } from "../ownership/declared-objects.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
+import type { StepScope } from "../ownership/step-scope.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { attributeToRestore } from "../restore/index.ts";
-import { type FileRevocation, prepareRevocation } from "../revocation/file-revocation.ts";
+import { type FileRevocation, findRecordedGrants, prepareRevocation } from "../revocation/file-revocation.ts";
+import { listGrantFiles } from "../revocation/grant-files.ts";
 import { asReleased, decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -93,7 +95,7 @@ export async function checkRemoval(
     const [checkResult, left, edits, forecast, removalNotes, facts] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored,
-        ownership: getRemovalOwnership({ context, session, kind }, { prior, data }),
+        ownership: getPlannedOwnership({ context, session, kind }, prior, data),
         data,
         mayFollow,
       }),
@@ -148,6 +150,13 @@ const toRemovalRequest = (decision: Decision, prior: Value, planned: Value): Rem
   isRecreated: recreatesObject(decision),
   isReplacedInPlace: decision.action === "replace" && !changesId({ before: prior, after: planned }),
 });
+
+/** Returns the ownership for the checks of a removal, which must not report the loss of a grant that another step declares. */
+function getPlannedOwnership(scope: StepScope, prior: Value, data: PrivateData): Ownership {
+  const realNames = scope.context.names.of(getHostIdentity(scope.session));
+  const files = listGrantFiles(scope.kind, plainObject(lastApplied(prior, data)), { realNames });
+  return getRemovalOwnership(scope, { prior, data, kept: findRecordedGrants(scope, prior, files) });
+}
 
 const describeKeptFile = (reason: Decision["keeps"], facts: RemovalFacts): readonly string[] =>
   reason === "packaged" ? [`belongs to the package ${facts.package}`] : [];

@@ -158,13 +158,21 @@ async function getAppliedObject(
 }
 
 /** Returns the kept grants according to the instances that the provider has seen. The review of a plan adds the others. */
-function findRecordedGrants(scope: StepScope, prior: Value, files: readonly GrantFile[]): readonly Key[] {
+export function findRecordedGrants(
+  scope: StepScope,
+  prior: Value,
+  files: readonly GrantFile[],
+): readonly Key[] {
+  if (files.length === 0) return [];
   const realNames = scope.context.names.of(getHostIdentity(scope.session));
   // The plan has recorded an instance whose `when` was unknown as if it stayed.
   const isItself = (instance: RecordedInstance) =>
     getOwnerRevision(instance.prior) === getOwnerRevision(prior);
+  // A kind that revokes access itself has claims for the comparison with its own steps.
+  const isCompared = ({ kind }: RecordedInstance) =>
+    kind !== scope.kind || kind.removal?.revokes === undefined;
   const remaining = getHostRecord(scope)
-    .instances.filter((instance) => !isItself(instance))
+    .instances.filter((instance) => isCompared(instance) && !isItself(instance))
     .map(({ kind, planned }) => ({ type: kind.type, planned, realNames }));
   return findKeptGrants(files, realNames, remaining);
 }

@@ -104,7 +104,8 @@ ${Object.entries(files)
           step("alice", "authorized_key", { user: "deploy", key: keys.alice }),
       );
       expect(await listLogins("deploy")).toBe("alice\n");
-      await apply(step("keys", "file", { path, content: own + keys.carol! }));
+      const output = await apply(step("keys", "file", { path, content: own + keys.carol! }));
+      expect(output).not.toContain("removes access for the current login");
       expect(await listLogins("deploy")).toBe("carol\n");
     });
 
