@@ -60,8 +60,9 @@ describeLab("outdated services", { timeout: 300_000 }, () => {
     await host.must(`${replaceLibrary}; rm /run/windows`);
     await patch(restart);
     expect(await host.must("uniq /run/windows | wc -l; rm /run/windows")).toBe("2\n");
+    // With nothing to restart, only the `after` action runs.
     await patch(restart);
-    await host.must("[ ! -e /run/windows ]");
+    expect(await host.must("wc -l </run/windows")).toBe("1\n");
 
     await host.must(replaceLibrary);
     project.configure(`step "tool" {\nnotify = [handler.first]\npackage { name = "tree" }\n}

@@ -95,7 +95,7 @@ describeLab("conn3x -engine, commands", () => {
       writeFileSync(join(directory(), "terraform.tfstate"), "{");
       expect(await withEngine("drift")).toMatchObject({
         status: 1,
-        output: expect.stringContaining("Invalid state file"),
+        output: expect.stringContaining("The state file could not be parsed as JSON"),
       });
     });
 

@@ -101,10 +101,11 @@ for (const { engine, kinds } of [{ engine: undefined, kinds: Object.entries(loop
 user {\nname = each.key\nhome = "/srv/\${each.value}/\${each.key}"\n}\n}\n`;
       await must(`groupadd -g 4321 early; cd /srv; mkdir root plain
 for owner in root plain; do mount -t tmpfs -o ro,mode=755,uid=$(id -u $owner) none $owner; done`);
-      for (const owner of ["root", "plain"]) {
+      const causes = { root: "/srv/root/early", plain: "'./late': Read-only file system" };
+      for (const [owner, cause] of Object.entries(causes)) {
         expect(await apply(step)).toMatchObject({
           status: 1,
-          output: expect.stringContaining(`/srv/${owner}/`),
+          output: expect.stringContaining(cause),
         });
         await must(`mount -o remount,rw /srv/${owner}`);
       }
