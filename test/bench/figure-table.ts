@@ -14,7 +14,7 @@ const medianRatio = (values: readonly number[], references: readonly number[]): 
   median(values.map((value, round) => value / references[round]!));
 
 /** Returns whether the median ratio to the reference, or the median value without one, exceeds the budget. */
-export function exceedsBudget({ values, reference, budget }: Figure): boolean {
+function exceedsBudget({ values, reference, budget }: Figure): boolean {
   if (budget === undefined) return false;
   const result = reference === undefined ? median(values) : medianRatio(values, reference.values);
   // A missing measurement results in NaN, which must not pass.
