@@ -19,19 +19,18 @@ import { driftWarning, getDriftMode } from "./drift-policy.ts";
 import { getRootName } from "./edits-and-drift.ts";
 import { isSkippedByCondition, wasSkipped } from "./skipped-instances.ts";
 
-/** The drift of a held step that its stored object does not show, so that OpenTofu can plan no change. */
-export interface HiddenDrift {
-  /** Whether the object is missing from the host. */
-  readonly isMissing?: boolean | undefined;
-  /** The values on the host, by setting. See {@link hideDrift}. */
-  readonly hidden?: ReadonlyMap<string, Value> | undefined;
-}
+/**
+ * The drift of a held step that its stored object does not show, so that OpenTofu can plan no change. Either the object is
+ * missing from the host, or some settings have other values there (see {@link hideDrift}).
+ */
+export type HiddenDrift = "missing" | ReadonlyMap<string, Value>;
 
-export type HeldPlanInput = InstancePlanInput & HiddenDrift;
+export type HeldPlanInput = InstancePlanInput & { readonly hiddenDrift?: HiddenDrift | undefined };
 
 /** Like {@link decide}, but respects holds. A missing object that is needed again is planned as a replacement. */
 export function decideWithHold(kind: PlannableResourceType, input: HeldPlanInput): PlannedValuesAndAction {
-  const { config, prior, lastApplied, isMissing } = input;
+  const { config, prior, lastApplied, hiddenDrift } = input;
+  const isMissing = hiddenDrift === "missing";
   const { schema, role } = kind;
   const hasObject = role === "step" && !isNull(prior) && !wasSkipped(getFields(prior));
   if (!hasObject || isSkippedByCondition(getFields(config)!) === true) return decide(kind, input);
@@ -42,7 +41,7 @@ export function decideWithHold(kind: PlannableResourceType, input: HeldPlanInput
   const edited = isHeld
     ? decide(kind, { ...(hasDrift(input) ? inexact : input), prior: lastApplied })
     : undefined;
-  const planRepair = () => decide(kind, { ...input, prior: revealDrift(prior, input) });
+  const planRepair = () => decide(kind, { ...input, prior: revealDrift(prior, hiddenDrift) });
   if (edited !== undefined && onlyChangesState(input, edited)) {
     const isReported = mode === "warn" && hasDrift(input);
     const warnings = !isReported
@@ -71,8 +70,8 @@ export function decideWithHold(kind: PlannableResourceType, input: HeldPlanInput
   return isHeld && !isWhollyKnown(config) ? withUnknownRepairs(schema, input, outcome) : outcome;
 }
 
-const hasDrift = ({ prior, lastApplied, isMissing }: HeldPlanInput): boolean =>
-  isMissing === true || prior !== lastApplied;
+const hasDrift = ({ prior, lastApplied, hiddenDrift }: HeldPlanInput): boolean =>
+  hiddenDrift === "missing" || prior !== lastApplied;
 
 const getRevision = (object: Value): Value => getFields(object)!.get("revision")!;
 
@@ -152,12 +151,12 @@ export function hideDrift(schema: BlockSchema, lastApplied: Value, observed: Val
       : [];
   });
   const pick = (fields: typeof found) => new Map(names.map((name) => [name, fields.get(name)!]));
-  return { state: revealDrift(observed, { hidden: pick(applied) }), hidden: pick(found) };
+  return { state: revealDrift(observed, pick(applied)), hidden: pick(found) };
 }
 
 /** Returns a stored object with the values that {@link hideDrift} has taken out of it. */
-export const revealDrift = (stored: Value, { hidden }: HiddenDrift): Value =>
-  hidden?.size ? objectValue(new Map([...getFields(stored)!, ...hidden])) : stored;
+export const revealDrift = (stored: Value, drift: HiddenDrift | undefined): Value =>
+  drift !== "missing" && drift?.size ? objectValue(new Map([...getFields(stored)!, ...drift])) : stored;
 
 const changedWarning = warningDiagnostic(
   "setting-changed-on-host",

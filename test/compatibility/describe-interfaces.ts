@@ -32,8 +32,7 @@ const describeBlock = (path: string, block: BlockSchema): readonly string[] => [
 /** The type makes the compiler require each new field here. */
 const privateData: Required<PrivateData> = {
   applied: new Map([["mode", stringValue("0644")]]),
-  hidden: new Map([["mode", stringValue("0644")]]),
-  isMissing: true,
+  hiddenDrift: new Map([["mode", stringValue("0644")]]),
   created: [[]],
   machine: { id: "", hostKey: "" },
   loginFiles: "",
@@ -61,8 +60,8 @@ export function describeInterfaces(): Interfaces {
     stateVersion: file.version,
     stored: sortUnique([
       ...[...resources].flatMap(([type, schema]) => describeBlock(type, schema)),
-      // The cause of a removal has two stored forms.
-      ...[privateData, { ...privateData, removalCause: "released" as const }]
+      // The cause of a removal and the hidden drift each have two stored forms.
+      ...[privateData, { ...privateData, removalCause: "released", hiddenDrift: "missing" } as const]
         .flatMap((data) => Object.keys(privateToJson(file, data)))
         .map((name) => `private.${name}`),
     ]),

@@ -20,10 +20,11 @@ export function applyHeldStep(
       valuesEqual(getFields(object)!.get(name)!, getFields(planned)!.get(name)!),
     );
   const stored = withExplicitSettingsOnly(kind, plainObject(prior), data);
+  const { hiddenDrift = new Map<string, Value>() } = data;
   const kept = {
     ...data,
     applied: new Map([...data.applied].filter(isUnedited)),
-    hidden: new Map([...(data.hidden ?? [])].filter(isUnedited)),
+    hiddenDrift: hiddenDrift === "missing" ? hiddenDrift : new Map([...hiddenDrift].filter(isUnedited)),
     claimed: listExplicitSettings(kind, config, stored, plainObject(planned)),
   };
   return { state: planned, private: encodePrivate(kind.schema, kept), diagnostics: [], idle: "up_to_date" };

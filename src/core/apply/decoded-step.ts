@@ -55,7 +55,7 @@ export function decodeStep(context: ProviderContext, kind: StepKind, request: Ap
   const { planned, config, plannedPrivate } = request;
   const session = getSession(context, getSshBlock(planned));
   const data = decodePrivate(kind.schema, plannedPrivate);
-  const prior = isNull(request.prior) ? request.prior : revealDrift(request.prior, data);
+  const prior = isNull(request.prior) ? request.prior : revealDrift(request.prior, data.hiddenDrift);
   const isCreate = isNull(prior) || wasSkipped(getFields(prior));
   const step = { context, session, kind, request, data, isCreate, creation: {} };
   const hidesOutput =

@@ -121,7 +121,6 @@ function privateDataAfterApply({ kind, request, ignored, data: planned }: Decode
   return {
     ...data,
     applied: new Map([...data.applied].filter(([name]) => isTolerated && ignored.has(name))),
-    hidden: undefined,
-    isMissing: undefined,
+    hiddenDrift: undefined,
   };
 }

@@ -35,8 +35,7 @@ const checksByField: Record<keyof HeldPlanInput, InputCheck> = {
     (a.lastApplied === a.prior && b.lastApplied === b.prior) ||
     haveSameSettings(a.lastApplied, b.lastApplied),
   unsettled: (a, b) => a.unsettled === b.unsettled,
-  isMissing: (a, b) => a.isMissing === b.isMissing,
-  hidden: (a, b) => isSameData(a.hidden, b.hidden),
+  hiddenDrift: (a, b) => isSameData(a.hiddenDrift, b.hiddenDrift),
   imported: (a, b) => a.imported === b.imported,
   elsewhere: (a, b) => a.elsewhere === b.elsewhere,
   hasNewHostId: (a, b) => a.hasNewHostId === b.hasNewHostId,

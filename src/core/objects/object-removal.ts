@@ -83,7 +83,7 @@ export function getRemovalEvidence(
 ): RemovalEvidence {
   const { on_remove: onRemove } = prior;
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
-  const hasObject = onRemove !== undefined && !data.isMissing;
+  const hasObject = onRemove !== undefined && data.hiddenDrift !== "missing";
   return {
     cause: getCause(data, next),
     hasObject,

@@ -82,7 +82,7 @@ export function recordPlannedInstance(
   const from = isNull(prior) ? undefined : findSession(context, login ?? getSshBlock(prior));
   const to = isNull(planned) ? undefined : findSession(context, getSshBlock(planned));
   if (to !== undefined && !wasSkipped(getFields(planned))) {
-    if (data.isMissing && !isNull(prior)) {
+    if (data.hiddenDrift === "missing" && !isNull(prior)) {
       const held = { kind, object: planned };
       getHostRecord({ context, session: to, kind }).heldMissing.push({ ...held, held });
     } else if (getDriftMode(planned) === "warn") {

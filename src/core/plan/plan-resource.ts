@@ -185,7 +185,7 @@ function planHeld(
   const { isHeld, action, requiresReplace } = outcome.decision;
   const response = { ...outcome, requiresReplace, private: request.priorPrivate };
   // The engine plans the new object of a replacement next.
-  if (data.isMissing && action === "replace") return response;
+  if (data.hiddenDrift === "missing" && action === "replace") return response;
   if (!isHeld) {
     if (hasErrors(outcome.diagnostics)) return undefined;
     const error = checkHeldNeeds(context, kind, request.prior, outcome);

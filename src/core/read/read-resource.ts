@@ -301,11 +301,15 @@ function withHold({ kind, request, data, applied }: StartedRead, response: ReadR
   if (!isNull(response.state)) {
     const { state, hidden } = hideDrift(kind.schema, applied, response.state);
     if (hidden.size === 0) return response;
-    return { ...response, state, private: updatePrivate(kind.schema, response.private, { hidden }) };
+    return {
+      ...response,
+      state,
+      private: updatePrivate(kind.schema, response.private, { hiddenDrift: hidden }),
+    };
   }
   const hasNeverExisted = data.imported || decodePlanned(request.private).creating !== undefined;
   if (hasNeverExisted) return response;
-  const missing = updatePrivate(kind.schema, request.private, { isMissing: true });
+  const missing = updatePrivate(kind.schema, request.private, { hiddenDrift: "missing" });
   return { ...response, state: request.current, private: missing };
 }
 

@@ -31,9 +31,10 @@ export type AbandonReason = (typeof abandonReasons)[number];
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were
  * last applied.
  */
-export interface PrivateData extends HiddenDrift {
+export interface PrivateData {
   /** The last applied values of the attributes that have drifted, keyed by attribute name. */
   readonly applied: ReadonlyMap<string, Value>;
+  readonly hiddenDrift?: HiddenDrift | undefined;
   /** The keys that were missing before Conn3x created them. See `src/model/created-keys.ts`. */
   readonly created: readonly Key[];
   /**
@@ -130,14 +131,14 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.editedFiles?.size) json.edited_files = editedFilesToJson(data.editedFiles);
   if (data.changeRecords !== undefined) json.change_records = data.changeRecords;
   if (data.groups !== undefined) json.groups = [data.groups.host, ...data.groups.names];
-  if (data.isMissing) json.missing = true;
-  for (const field of ["applied", "hidden"] as const)
-    if (data[field]?.size)
-      json[field] = Object.fromEntries(
-        [...data[field]].map(([name, value]) => [name, toJson(value, schema.attributes[name]!.type)]),
-      );
+  if (data.applied.size > 0) json.applied = attributesToJson(schema, data.applied);
+  if (data.hiddenDrift === "missing") json.missing = true;
+  else if (data.hiddenDrift?.size) json.hidden = attributesToJson(schema, data.hiddenDrift);
   return json;
 }
+
+const attributesToJson = ({ attributes }: ResourceSchema, values: ReadonlyMap<string, Value>): JsonObject =>
+  Object.fromEntries([...values].map(([name, value]) => [name, toJson(value, attributes[name]!.type)]));
 
 /** Encodes the plugin protocol's `private` field as JSON with sorted keys. An empty object is encoded as zero bytes. */
 export const encodePrivateField = (json: JsonObject): Uint8Array =>
@@ -175,8 +176,8 @@ function attributesFromJson(schema: ResourceSchema, json: Json | undefined): Rea
 function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData {
   return {
     applied: attributesFromJson(schema, json.applied),
-    ...(json.hidden !== undefined && { hidden: attributesFromJson(schema, json.hidden) }),
-    ...(json.missing === true && { isMissing: true }),
+    ...(json.hidden !== undefined && { hiddenDrift: attributesFromJson(schema, json.hidden) }),
+    ...(json.missing === true && { hiddenDrift: "missing" }),
     created: Array.isArray(json.created) ? json.created.filter(isStoredKey) : [],
     secrets: toStringMap(json.secrets),
     ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),

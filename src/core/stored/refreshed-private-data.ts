@@ -16,8 +16,7 @@ export function withRefreshedFields(
   {
     readAt: _readAt,
     unread: _unread,
-    isMissing: _isMissing,
-    hidden: _hidden,
+    hiddenDrift: _hiddenDrift,
     removalCause: _removalCause,
     kept: _kept,
     ...data

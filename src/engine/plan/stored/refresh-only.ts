@@ -39,10 +39,9 @@ export function refreshOnlyPlan(
 
 function toDriftInstance(instance: RefreshedInstance, loaded: LoadedConfiguration): PlannedInstance {
   const { subject, resource, key, type, before } = instance;
-  const data = decodePrivate(type.schema, instance.private);
-  const object =
-    data.isMissing || isNull(instance.object) ? nullValue(before.type) : revealDrift(instance.object, data);
-  const gone = isNull(object);
+  const { hiddenDrift } = decodePrivate(type.schema, instance.private);
+  const gone = hiddenDrift === "missing" || isNull(instance.object);
+  const object = gone ? nullValue(before.type) : revealDrift(instance.object, hiddenDrift);
   const drift = gone || isLiveReadType(type.name) ? [] : findDifferences(before, object);
   return {
     subject,

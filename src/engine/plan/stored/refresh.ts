@@ -402,7 +402,7 @@ export const getLastAppliedObject = ({ before, stored, type }: RefreshedInstance
 
 /** Checks whether a hold keeps an instance in the state although its object is missing (rule D1). */
 export const isHeldMissing = ({ type, private: data }: RefreshedInstance): boolean =>
-  decodePrivate(type.schema, data).isMissing === true;
+  decodePrivate(type.schema, data).hiddenDrift === "missing";
 
 /** Checks whether any refreshed object differs from its stored version. */
 export function hasStateChanged(refreshed: RefreshedInstances): boolean {
