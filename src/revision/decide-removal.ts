@@ -77,16 +77,17 @@ export function decideRemoval(evidence: RemovalEvidence): RemovalDecision {
   const revokesAccount = endsAccess && staysByDefault && evidence.hasObject && !facts.needsNoOperation;
   const revokesUnclaimedParts = revokesAccount && evidence.hasUnclaimedParts === true;
   const isDeletable = created === "object" && facts.package === undefined && !facts.isModified;
+  const wouldBeDeleted = onRemove === "delete" || (isDeletable && !staysByDefault);
 
   if (claimant !== undefined && !avoidsHost(cause) && !revokesUnclaimedParts) return keep(claimant);
   if (!evidence.hasObject) return keep("no_object");
   if (onRemove === "keep") return keep("on_remove");
   if (avoidsHost(cause) || cause === "module_kept") return keep(cause);
   if (revokesAccount) return revoke("account");
-  if (endsGrants)
-    return revoke(onRemove === "delete" || (isDeletable && !staysByDefault) ? "created" : "grants");
+  if (endsGrants && wouldBeDeleted) return revoke("created");
+  if (endsGrants) return revoke("grants");
   if (staysByDefault || cause === "live_condition") return keep("default");
-  if (endsAccess && (onRemove === "delete" || isDeletable)) return revoke("created");
+  if (endsAccess && wouldBeDeleted) return revoke("created");
   if (endsAccess) return revoke("adopted");
   if (onRemove === "delete") return remove("on_remove");
   if (created === "nothing") return keep("there_before");
