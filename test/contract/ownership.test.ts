@@ -169,7 +169,7 @@ describe("drift { ignore }", () => {
     expect(readMode()).toBe("600");
   });
 
-  test("still writes a file from source if the ignored content setting is unset", async () => {
+  test("keeps the content of a file from source if content is ignored", async () => {
     const source = join(keys, "source");
     writeFileSync(source, "ours\n");
     const given = settings({ content: null, source, drift: { ignore: ["content"] } });
@@ -178,7 +178,7 @@ describe("drift { ignore }", () => {
     writeFileSync(source, "newer\n");
     const changed = await driver.apply(await driver.read(made), given);
     expect(changed.diagnostics).toEqual([]);
-    expect(readFileSync(path, "utf8")).toBe("newer\n");
+    expect(readFileSync(path, "utf8")).toBe("by hand\n");
     expect((await driver.plan(await driver.read(changed), given)).decision.action).toBe("none");
   });
 
