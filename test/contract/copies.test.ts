@@ -213,7 +213,7 @@ describe("the store", () => {
       ["20200101T000000Z-aaaaaa", 3],
       ["20200102T000000Z-bbbbbb", 1],
     ] as const) {
-      const time = new Date(Date.now() - days * 86_400_000);
+      const time = new Date(Temporal.Now.instant().subtract({ hours: 24 * days }).epochMilliseconds);
       for (const [name, text] of [
         [id, `${days} days`],
         [`${id}.info`, "reason: update\nsize: 6\n"],
