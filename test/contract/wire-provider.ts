@@ -144,8 +144,8 @@ const fromWirePath = ({ steps }: AttributePath): Path =>
 
 const fromWire = ({ severity, summary, detail, attribute }: WireDiagnostic): Diagnostic => ({
   severity: severity === Severity.ERROR ? "error" : "warning",
-  // The plug-in protocol has no field for a code.
-  code: "engine-diagnostic",
+  // The plug-in protocol has no field for a code, and the engine simulator needs only this one.
+  code: summary.startsWith("Kept a copy") ? "content-copied" : "engine-diagnostic",
   summary,
   detail,
   ...(attribute === undefined ? {} : { attribute: fromWirePath(attribute) }),

@@ -164,7 +164,9 @@ export function createDriver(provider: ProviderLifecycleMethods, type: string): 
     await provider.confirmApply?.();
     if (hasErrors(response.diagnostics)) checkStoredState(schema, response.state);
     else checkResult(schema, planned.planned, response.state);
-    return response;
+    // The protocol can only name a copy in a warning, although a copy is no problem of the kind.
+    const diagnostics = response.diagnostics.filter(({ code }) => code !== "content-copied");
+    return { ...response, diagnostics };
   };
 
   /**
