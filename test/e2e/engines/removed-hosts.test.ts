@@ -62,10 +62,19 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
     async (runner) => {
       const [kept, removed] = lab.hosts;
       const project = createProject(runner);
-      for (const hosts of [{ kept, removed }, { kept }, { kept, removed }]) {
+      for (const hosts of [{ kept, removed }, { kept }]) {
         await project.configure(renderCircuit(lab.lab, hosts, forget));
         await project.converge();
       }
+      await project.configure(renderCircuit(lab.lab, { kept, removed }, forget));
+      if (runner.engine === undefined) {
+        expect((await project.run(["apply", "-auto-approve"])).output).toContain(
+          "Command may already have run",
+        );
+        expect(await project.run(["apply", "-auto-approve", "-adopt"])).toMatchObject({ status: 0 });
+        expect(await removed.must("grep -c migrated /srv/log")).toBe("1\n");
+      }
+      await project.converge();
       const logins = await countLogins(removed);
       await project.configure(renderCircuit(lab.lab, { kept }, forget));
       expect(await project.run(["destroy", "-auto-approve"])).toMatchObject({ status: 0 });
