@@ -199,6 +199,7 @@ function normalize({ hosts, directory, schema }: Twin, text: string): string {
       .replaceAll(hosts[name].hostKey, `${name}.key`);
   return result
     .replace(/\d{4}-\d\d-\d\d[T ][\d:.]+Z?/g, "TIME")
+    .replace(/\d{8}T\d{6}Z-\w{6}/g, "COPY")
     .replace(/\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|\b([\da-f]{12}|[\da-f]{16}|[\da-f]{32})\b/g, "ID")
     .replace(/\b(\d+ ?m(in)? ?)?[\d.]+ ?m?s\b/g, "DURATION")
     .replace(/scrypt:[^"]+/g, "SALTED")
