@@ -16,6 +16,7 @@ import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./host-lifecycle/forget-gone-host.ts";
 import { isOnForgottenHost, warnAboutForgottenHost } from "./host-lifecycle/forget-removed-host.ts";
 import { planDestroy } from "./host-lifecycle/plan-revocation.ts";
+import { outlivesMachine } from "./objects/kept-result.ts";
 import { planDisabling, recordSuccessor } from "./plan/plan-disabling.ts";
 import { planResource } from "./plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "./provider.ts";
@@ -85,7 +86,8 @@ function planOnConfiguredMachine(context: ProviderContext, original: PlanRequest
   const login = original.login ?? getCurrentLogin(context, type, prior, priorPrivate);
   const request = login === undefined ? original : { ...original, login };
   if (isNull(config)) return planRemoval(context, request);
-  if (compareHostIds(getSshBlock(prior), getSshBlock(config)) === "different")
+  const hasNewHostId = compareHostIds(getSshBlock(prior), getSshBlock(config)) === "different";
+  if (hasNewHostId && !outlivesMachine(context, type, prior))
     return planResource(context, abandon(context, request, "host_replaced"));
   // The embedded engine refreshes with the configured login, so only missing credentials can require another read.
   const isPriorFinal =

@@ -69,7 +69,13 @@ export { stateVersion } from "../resources/index.ts";
 export { type Change, mergeRealNames } from "./review/change.ts";
 export { describeObject } from "./review/describe-object.ts";
 export { omitClaimedWarnings } from "./review/omit-claimed-warnings.ts";
-export { hasResult, repeatsResult, withNewLogin, withoutMachine } from "./objects/kept-result.ts";
+export {
+  hasResult,
+  repeatsResult,
+  storesSecret,
+  withNewLogin,
+  withoutMachine,
+} from "./objects/kept-result.ts";
 export { identifyAction, identifyMachine, identifyObject, identifyRun } from "./objects/work-identity.ts";
 export { createAliasSearch, hostAliasError, listMachineIds } from "./review/host-aliases.ts";
 export { createHostChangeCheck } from "./review/host-changes.ts";

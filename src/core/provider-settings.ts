@@ -29,6 +29,8 @@ export interface ProviderSettings extends ProviderSshSettings {
   readonly isHostListed: ReturnType<typeof createListedHostCheck>;
   /** The names of the declared `before` actions, in the form `CIRCUIT/BLOCK/ACTION`. */
   readonly maintenanceActions: ReadonlySet<string>;
+  /** The paths of the `run_once` steps and modules, in the form `CIRCUIT/STEP`. */
+  readonly runOncePaths: readonly string[];
   /** The write-only forms that the circuits use, in the form `TYPE.SETTING`. */
   readonly writeOnlyForms: readonly string[];
   /** Whether an object that the refresh cannot read is an error instead of a warning. */
@@ -64,12 +66,19 @@ export function readProviderSettings(
     isHostForgotten: createForgottenHostCheck(fields?.get("circuit_hosts"), fields?.get("circuit_forgets")),
     isHostListed: createListedHostCheck(fields?.get("circuit_hosts")),
     maintenanceActions: new Set(listStrings(fields?.get("maintenance_actions"))),
+    runOncePaths: listRunOncePaths(config),
     writeOnlyForms: listStrings(fields?.get("circuit_write_only")),
     isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
     copyLimits: readCopyLimits(config),
     sessions: new WeakMap(),
   };
 }
+
+/** Returns the paths of the `run_once` steps and modules, whether they stay on their host or follow the first one. */
+export const listRunOncePaths = (config: Value | undefined): readonly string[] =>
+  ["circuit_run_once", "circuit_run_first"].flatMap((name) =>
+    listStrings(config && getFields(config)?.get(name)),
+  );
 
 /** Returns the known strings of a list setting. */
 export function listStrings(setting: Value | undefined): readonly string[] {

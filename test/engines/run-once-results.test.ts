@@ -35,7 +35,13 @@ describe.each(findEngines())("$name", { timeout: 300_000 }, (engine) => {
     await run(runner, circuit("b=m1 c=m2 d=m3", body));
     const password = read("m3.password");
     expect(password).toHaveLength(33);
-    return { run, read, password };
+    const destroy = async (...options: readonly string[]) => {
+      const args = ["destroy", "-auto-approve", ...options];
+      if (runner === "driven") args.push(`-engine=${engine.program}`);
+      const { status, stdout, stderr } = await program.run(args, { cwd: workspace.directory });
+      expect(status, stdout + stderr).toBe(0);
+    };
+    return { run, read, destroy, password };
   }
 
   describe.each(["embedded", "driven"] as const)("%s", (runner) => {
@@ -60,6 +66,15 @@ describe.each(findEngines())("$name", { timeout: 300_000 }, (engine) => {
       expect([read("m1.password"), read("m3.password")]).toEqual([undefined, password]);
     });
 
+    test("keeps the password when its host is destroyed before it leaves", async () => {
+      const { run, read, destroy, password } = await deploy(runner);
+      await destroy("-limit=b");
+      await run(runner, circuit("c=m2 d=m3"));
+      expect([read("m1.password"), read("m3.password")]).toEqual([undefined, password]);
+      await destroy("-limit=c,d");
+      expect(read("terraform.tfstate")).not.toContain("sensitive_stdout");
+    });
+
     test("runs an edited command on the new host", async () => {
       const { run, read } = await deploy(runner);
       const edited = steps.replace("head -c 24 /dev/urandom | base64", "printf ${host.name}");
@@ -79,6 +94,19 @@ describe.each(findEngines())("$name", { timeout: 300_000 }, (engine) => {
       expect(files).toEqual([undefined, "x", "", password]);
     });
   });
+
+  test.each(["embedded", "driven", "plain"] as const)(
+    "keeps the password, but repeats other commands, when the machine is replaced (%s)",
+    async (runner) => {
+      const seed = 'run = "echo x >>${path.cwd}/seeded"';
+      const body = `${steps}step "seed" {\nrun_once = true\ncommand {\n${seed}\n}\n}`;
+      const { run, read, password } = await deploy(runner, body);
+      const replaced = circuit("b=m4 c=m2 d=m3", body);
+      await run(runner, replaced);
+      expect(["m4.password", "m3.password", "seeded"].map(read)).toEqual([password, password, "x\nx\n"]);
+      expect(await run(runner, replaced)).toContain("No changes");
+    },
+  );
 
   test("keeps the password under -engine when a renamed or new host changes the order", async () => {
     const { run, read, password } = await deploy("driven");

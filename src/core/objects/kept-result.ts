@@ -8,17 +8,37 @@ import { kinds } from "../../resources/index.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
+import { getRecordedResults, withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { runsOnce } from "../adoption/onboarding-role.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
-import { identifyRun } from "./work-identity.ts";
+import { identifyRun, isAmong } from "./work-identity.ts";
 
 /** Checks whether a stored step has a result to keep. If its `when` uses a read, that read decides on the new host. */
 export const hasResult = (type: string, stored: Value): boolean =>
   runsOnce(type) && !isSkipped(stored) && isNull(getFields(stored)!.get("live_when")!);
+
+/** Checks whether a stored or planned step keeps a sensitive result in the state, such as a generated password. */
+export function storesSecret(type: string, step: Value): boolean {
+  if (!runsOnce(type)) return false;
+  const { schema } = kinds.get(type)!;
+  return Object.keys(getRecordedResults(schema)).some((name) => {
+    const { sensitive, availableIf } = schema.attributes[name]!;
+    return sensitive && availableIf && getFields(step)?.get(availableIf.setting)?.data === availableIf.is;
+  });
+}
+
+/**
+ * Checks whether a stored step keeps its result if its machine is replaced. Other commands run again there, but a secret
+ * that all hosts share cannot be generated a second time. A command with `creates` or `unless` is bound to its machine.
+ */
+export function outlivesMachine({ configured }: ProviderContext, type: string, stored: Value): boolean {
+  if (!storesSecret(type, stored) || !isAmong(configured.now.runOncePaths, stored)) return false;
+  return hasResult(type, stored) && identifyRun(type, stored) !== undefined;
+}
 
 /** Checks whether a new instance would run only because it lacks the result of a stored one. */
 export function repeatsResult(type: string, stored: Value, created: Value): boolean {

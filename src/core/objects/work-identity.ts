@@ -87,6 +87,10 @@ export function parseStepAddress(object: Value): { readonly step?: string; reado
   return { step: path.replace(keyPattern, ""), keys: path.match(keyPattern)?.join("") ?? "" };
 }
 
+/** Checks whether one of the paths names the step of an object, or a module that contains it. */
+export const isAmong = (paths: readonly string[], object: Value): boolean =>
+  paths.some((path) => `${parseStepAddress(object).step}/`.startsWith(`${path}/`));
+
 const listActionSettings = (schema: ResourceSchema): ReturnType<typeof attributeEntries> =>
   attributeEntries(schema).filter(
     ([name, { required, optional, writeOnly }]) =>

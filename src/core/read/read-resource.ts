@@ -35,7 +35,7 @@ import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-c
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords, withholdSecretEdits } from "../later-edits/conceal-edits.ts";
-import { lacksAddress } from "../objects/kept-result.ts";
+import { lacksAddress, outlivesMachine } from "../objects/kept-result.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { withoutDigest } from "../objects/without-digest.ts";
 import { withInheritedKeys } from "../ownership/hand-over.ts";
@@ -95,15 +95,29 @@ export function readResource(
   const kind = context.kinds.get(request.type)!;
   if (kind.role === "action") return Promise.resolve(unchangedResponse(request));
   const stored = getSshBlock(request.current);
-  if (compareHostIds(stored, request.login) === "different")
+  const isShared = outlivesMachine(context, kind.type, request.current);
+  if (!isShared && compareHostIds(stored, request.login) === "different")
     return Promise.resolve(replacedMachineResponse(request, []));
   if (wasSkipped(getFields(request.current)) || getReadMode(request) === "disabled")
     return Promise.resolve(unchangedResponse(request));
   if (lacksAddress(kind.type, request.current) && findSession(context, request.login ?? stored) === undefined)
     return Promise.resolve(unchangedResponse(request));
+  if (isShared) return readWithoutMachine(context, kind, request, why);
   return credentialSettings(kind.schema).length === 0
     ? readFromHost(context, kind, request, why)
     : readWithCredentials(context, kind, request, why, config);
+}
+
+/** Reads a step that is bound to no machine. Without a recorded identity, no plan or apply finds the machine replaced. */
+async function readWithoutMachine(
+  context: ProviderContext,
+  kind: StepKind,
+  request: ReadRequest,
+  why: "refresh" | "again",
+): Promise<ReadResponse> {
+  const forget = (bytes: Uint8Array) => updatePrivate(kind.schema, bytes, { machine: {} });
+  const response = await readFromHost(context, kind, { ...request, private: forget(request.private) }, why);
+  return { ...response, private: forget(response.private) };
 }
 
 async function readWithCredentials(

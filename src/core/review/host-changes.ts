@@ -13,8 +13,14 @@ import type { Value } from "../../values/value.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
 import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { repeatsResult } from "../objects/kept-result.ts";
-import { identifyMachine, identifyObject, identifyRun, parseStepAddress } from "../objects/work-identity.ts";
-import { listStrings } from "../provider-settings.ts";
+import {
+  identifyMachine,
+  identifyObject,
+  identifyRun,
+  isAmong,
+  parseStepAddress,
+} from "../objects/work-identity.ts";
+import { listRunOncePaths, listStrings } from "../provider-settings.ts";
 import type { Change } from "./change.ts";
 
 /**
@@ -26,15 +32,13 @@ export function createHostChangeCheck(config: Value): (change: Change) => readon
   const settings = getFields(config);
   const isListed = createListedHostCheck(settings?.get("circuit_hosts"));
   const staying = listStrings(settings?.get("circuit_run_once"));
-  const runOnce = [...staying, ...listStrings(settings?.get("circuit_run_first"))];
+  const runOnce = listRunOncePaths(config);
   // An address is undefined if the configuration does not reveal it.
   const renamed = listStrings(settings?.get("circuit_renamed_hosts")).map((name) =>
     getStringAt(config, at("circuit_hosts", ...name.split("/"))),
   );
   const planned = new Map<string, Value[]>();
   let isDone = runOnce.length === 0 && renamed.length === 0;
-  const isAmong = (paths: readonly string[], added: Value): boolean =>
-    paths.some((path) => `${parseStepAddress(added).step}/`.startsWith(`${path}/`));
   const isRenamed = (added: Value): boolean =>
     renamed.some(
       (one) => one === undefined || isDelegated(added) || one === getStringAt(added, at("ssh", "address")),

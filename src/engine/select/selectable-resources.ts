@@ -2,6 +2,7 @@
  * @module Collects the addresses, step names and tags by which options such as `-target` and `-tags` can match a
  * resource in the configuration or the state.
  */
+import { runsOnce } from "../../core/index.ts";
 import {
   type InstanceKey,
   inModule,
@@ -79,3 +80,7 @@ export const isFacts = ({ configured }: SelectableResource): boolean =>
 /** Checks whether a resource is a handler that all hosts of its circuit share. */
 export const isSharedHandler = ({ configured }: SelectableResource): boolean =>
   configured?.resource.origin?.isShared === true;
+
+/** Checks whether a resource is a command or a reboot that runs once for all hosts of its circuit. */
+export const hasSharedResult = ({ configured }: SelectableResource): boolean =>
+  configured?.resource.origin?.runOnce === true && runsOnce(configured.type.name);

@@ -15,6 +15,7 @@ import { computeExclusions, type InstanceSelectionContext } from "./exclusions.t
 import { buildRelations, ReachableResources, type RelatedResourcesLookup } from "./reachability.ts";
 import {
   createCandidate,
+  hasSharedResult,
   isFacts,
   type SelectableResource,
   type StateResourcesByAddress,
@@ -162,6 +163,9 @@ function createSelectionPredicate(
       !context.destroys &&
       listForeignDeletions().some(({ resource }) => candidate.configured!.notifiers.includes(resource));
     if (isLimited && ![host, ...origins].some(isWithinLimit) && !losesForeignHost()) return false;
+    // The hosts that stay still depend on the result of a `run_once` command (rule C26).
+    const isSharedResult = isLimited && context.destroys && hasSharedResult(candidate);
+    if (isSharedResult && ![...inventory.of(candidate.circuit!).hosts].every(isWithinLimit)) return false;
     if (!isAllowed(candidate) || omitted.matches(candidate, subject)) return false;
     return dependencies.has(candidate, host) || named.matches(candidate, subject);
   };

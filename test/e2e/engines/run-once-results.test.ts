@@ -25,6 +25,10 @@ describeLab("a generated password", () => {
     await project.converge();
     const password = await read(second);
 
+    await reinstall(first);
+    await project.converge();
+    expect([await read(first), await read(second)]).toEqual([password, password]);
+
     // The address of the removed host now leads to another machine.
     await reinstall(first);
     await configure({ web2: second });
