@@ -109,7 +109,7 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
-export { findEarlierApplyEvidence, isUnguardedCommand } from "./adoption/earlier-apply.ts";
+export { findEarlierApplyEvidence, findsOwnContent, isUnguardedCommand } from "./adoption/earlier-apply.ts";
 export { getOnboardingRole, hasRunCondition, runsOnce } from "./adoption/onboarding-role.ts";
 export { isUndeclaredSecret } from "./hosts/undeclared-secrets.ts";
 export { plansAdoption } from "./adoption/verify-adopted-object.ts";

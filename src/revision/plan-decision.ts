@@ -165,7 +165,7 @@ export interface Decision {
    * Conn3x adopts such a resource, and leaves it on the host when it is later destroyed.
    */
   readonly found?: "as_wanted" | "different";
-  /** Set if the object was found up to date, but came with the host. It is then no trace of an earlier apply (rule C18). */
+  /** Set if the object was found, but came with the host. It is then no trace of an earlier apply (rule C18). */
   readonly isStock?: true;
   /**
    * The current attributes of a resource that already exists on the host and will be adopted instead of created.

@@ -181,6 +181,24 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply("-auto-approve")).toBe("added-a");
   });
 
+  test("generates a secret again only on request, with or without -adopt", async () => {
+    const settings = 'run = "echo $$; echo password >>log"\nsensitive = true\nstore_sensitive_stdout = true';
+    const steps =
+      block("step", "password", "command", settings.replace("log", "${path.cwd}/log"), "run_once = true") +
+      block("step", "key", "file", `path = ${path("key")}\nsecret_content = step.password.sensitive_stdout`);
+    const { directory, run, apply } = setUp(circuit("a b", steps), "a/other b/key");
+    for (const args of ["plan", "plan -adopt"]) {
+      const refusal = await run(args, 1);
+      expect(refusal).toContain("web/password on a (already in place: key)");
+      expect(refusal).toContain("Otherwise, add -replace=web/password to run them.");
+    }
+    // A file that came with the host holds no generated secret.
+    utimesSync(join(directory, "b/key"), 0, 0);
+    await run("plan");
+    utimesSync(join(directory, "b/key"), new Date(), new Date());
+    expect(await apply("-auto-approve -replace=web/password")).toBe("password");
+  });
+
   // All engines share the rules that the remaining tests check.
   if (name !== "embedded") return;
 
@@ -196,6 +214,22 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     ],
   ])("needs no choice if %s", async (_, steps, ran) => {
     expect(await setUp(circuit("a", file("config") + steps), "a/config").apply("-auto-approve")).toBe(ran);
+  });
+
+  test("does not repeat a run_once command on a new first host without the state", async () => {
+    const steps = file("config") + command("seed", "", "run_once = true");
+    const { run, apply } = setUp(circuit("a b", steps), "a/other b/config");
+    expect(await run("plan", 1)).toContain("web/seed on a (already in place: config)");
+    expect(await apply()).toBe("");
+  });
+
+  test("keeps a command recorded if an earlier step fails", async () => {
+    const wait = block("step", "gate", "wait_for", `path = ${path("open")}\ntimeout = 1`);
+    const steps = file("config") + wait + file("late") + command("seed") + command("warm");
+    const { write, apply } = setUp(circuit("a", steps), "a/config");
+    expect(await apply("-auto-approve -adopt", 1)).toBe("");
+    write("a/open", "");
+    expect(await apply("-auto-approve")).toBe("");
   });
 
   test("needs no choice for a new circuit that shares a file with a managed one", async () => {
@@ -265,7 +299,10 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
   test("runs a handler and a command that a failed apply has left pending", async () => {
     const wait = block("step", "gate", "wait_for", `path = ${path("open")}\ntimeout = 1`);
     const { write, apply } = setUp(
-      circuit("a", file("config", notify()) + wait + command("init") + file("other") + handler()),
+      circuit(
+        "a",
+        file("config", notify()) + wait + command("init") + file("other") + file("new") + handler(),
+      ),
       "a/other",
     );
     expect(await apply("-auto-approve -adopt", 1)).toBe("");
@@ -313,7 +350,8 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await run("apply saved", 1)).toContain("is no longer up to date");
     const read = (name: string) => readFileSync(join(directory, name), "utf8");
     expect(["log", "a/config", "b/config"].map(read)).toEqual(["restart-a\n", "x\ny\n", "x\n"]);
-    expect(await apply()).toBe("init-b restart-b");
+    // The plan has seen that the command has run, and a later edit of a file does not undo that.
+    expect(await apply()).toBe("restart-b");
   });
 
   test("records the handler of an imported step that is up to date", async () => {
@@ -526,8 +564,10 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     await run("plan -detailed-exitcode");
   });
 
-  test("runs a shared handler and a run_once command for a bare host", async () => {
+  test("runs a shared handler for a bare host, and a run_once command only if all hosts are bare", async () => {
     expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
-    expect(await setUp(shared(""), "b/config c/config").apply()).toBe("migrate-a reload warm-a");
+    expect(await setUp(shared(""), "b/config c/config").apply()).toBe("reload warm-a");
+    const bare = setUp(shared(""), "a/other b/other c/other");
+    expect(await bare.apply()).toBe("migrate-a reload warm-a warm-b warm-c");
   });
 });

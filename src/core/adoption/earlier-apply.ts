@@ -41,6 +41,10 @@ export function findEarlierApplyEvidence<Step extends NewInstance>(
   return present.length >= missing.length ? present : [];
 }
 
+/** Checks whether a step would adopt an object with content of its own that did not come with the host. */
+export const findsOwnContent = (step: NewInstance): boolean =>
+  isSpecificObject(step) && step.decision.found !== undefined && !step.decision.isStock;
+
 function isSpecificObject({ type, after }: NewInstance): boolean {
   const mayBeSkipped = wasSkipped(getFields(after)) || hasUnknownCondition(after);
   return !mayBeSkipped && getOnboardingRole(type, after) === "evidence";

@@ -134,7 +134,7 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
   return {
     ...findProblems(step, operations, reach, related),
     ...details,
-    ...(step.isStock && details.found === "as_wanted" && { isStock: true }),
+    ...(step.isStock && details.found !== undefined && { isStock: true }),
     forecast: await getForecast(step, operations, details.besides?.pendingPaths),
     ...predictAttributes(step),
     reach,

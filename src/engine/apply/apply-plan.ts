@@ -4,6 +4,8 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isFinalRun } from "../plan/planned-instance.ts";
 import { outputValues } from "../state/stored-object.ts";
 import { type ApplyContext, type ApplyOptions, reportAll } from "./apply-context.ts";
+import type { ApplyTask } from "./apply-task.ts";
+import { isRecordedFirst } from "./confirm-onboarding.ts";
 import { createApplyContext, hostBatchKey } from "./create-apply-context.ts";
 import { createDurableEvents } from "./durable-events.ts";
 import { isStoredAsPending } from "./handler-invalidation.ts";
@@ -33,8 +35,12 @@ async function applyChanges(options: ApplyOptions): Promise<ApplyOutcome> {
   const context = createApplyContext({ ...options, events: events.emit });
   storeRefreshed(context);
   await blockChangedHosts(context, hostBatchKey(undefined, 0), options.isFresh);
+  const records = decided.others.filter(isRecordedFirst);
+  const tasks = records.map((instance): ApplyTask => ({ taskType: "apply", instance }));
+  if (tasks.length > 0) await runTasks(context, [{ name: "record", after: [], tasks }]);
   const work = buildTaskGroups({
     ...decided,
+    others: decided.others.filter((instance) => !isRecordedFirst(instance)),
     loaded: options.loaded,
     familyOf: provider.stepBatches?.familyOf,
   });

@@ -1,8 +1,10 @@
+import { isUnguardedCommand } from "../../core/index.ts";
 import { isOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { confirmOutcome } from "../../revision/onboarding-decision.ts";
 import { memoize } from "../../values/memoize.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { ApplyContext } from "./apply-context.ts";
 
 /** Checks whether `-adopt` has added an instance to the state without a change. */
@@ -12,6 +14,19 @@ export function wasOnboarded(
 ): boolean {
   const object = decision.onboarding && values.instance(resource, key);
   return object !== undefined && isOnboardedRevision(getRevision(object)?.data);
+}
+
+/**
+ * Checks whether `-adopt` records a command whatever the other steps do. The apply stores it before them, because after a
+ * failure the host would be in the state without the command, and the next apply would run it.
+ */
+export function isRecordedFirst(instance: PlannedInstance): boolean {
+  const { decision, loaded, config, conditions } = instance;
+  const { onboarding } = decision;
+  if (onboarding?.outcome !== "recorded" || onboarding.unless !== undefined) return false;
+  // Reboots and the commands of ready-made modules are recorded only if no step changes the host.
+  if (!isUnguardedCommand(toActionChange(instance)) || loaded!.resource.origin?.isReadyMade) return false;
+  return isWhollyKnown(config) && conditions?.status !== "unknown";
 }
 
 const indexByAddress = memoize(

@@ -76,6 +76,7 @@ describeLab("a machine with two addresses", () => {
       const { status, output } = await project.run(["apply", "-auto-approve"]);
       expect([status, await host.must("cat /srv/log")], output).toEqual([1, "migrated\n"]);
       expect(output).toContain("is on the same machine under another address");
+      if (!runner.isPlain) expect(output).not.toContain("add -adopt");
     },
   );
 

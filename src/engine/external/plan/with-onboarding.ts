@@ -10,6 +10,7 @@ import type { OnboardingInput } from "../../plan/onboarding/onboarding-input.ts"
 import { listSharedHandlerOrigins } from "../../plan/shared-handler-origins.ts";
 import type { Plan } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
+import type { ExternalRunOptions } from "../run/run-engine.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 
 /**
@@ -23,12 +24,12 @@ export const withOnboarding = (
   replace: readonly string[] | undefined,
 ): Plan => addDecisions(plan, decideOnboarding(toInputs(plan, known, replace), known.loaded));
 
-/** Returns the error for a plan without `-adopt` whose new commands have probably run. */
+/** Returns the error for a plan whose new commands have probably run and would run again. */
 export const checkNewCommands = (
   plan: Plan,
   known: StaticallyKnownConfiguration,
-  replace: readonly string[] | undefined,
-): readonly Diagnostic[] => checkEarlierRuns(toInputs(plan, known, replace), known.loaded);
+  { replace, adopts }: Pick<ExternalRunOptions, "replace" | "adopts">,
+): readonly Diagnostic[] => checkEarlierRuns(toInputs(plan, known, replace), known.loaded, { adopts });
 
 function toInputs(
   plan: Plan,

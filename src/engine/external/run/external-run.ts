@@ -259,7 +259,7 @@ async function checkAndNarrowPlan(
     ...mergeErrorsAcrossHosts(errors),
     ...checkHostAliases(whole.changes),
     ...checkRenamedRuns(whole.changes, removals, loaded),
-    ...(options.adopts ? [] : checkNewCommands(reachable, known, options.replace)),
+    ...checkNewCommands(reachable, known, options),
   ];
   if (failures.length > 0) return { refusals: failures };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);

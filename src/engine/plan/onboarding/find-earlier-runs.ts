@@ -2,21 +2,24 @@
 
 import {
   findEarlierApplyEvidence,
+  findsOwnContent,
   identifyObject,
   isUnguardedCommand,
+  listMachineIds,
   providerSchema,
   runsOnce,
+  storesSecret,
 } from "../../../core/index.ts";
 import { hasUnknownCondition } from "../../../revision/skipped-instances.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import { once } from "../../../values/memoize.ts";
+import { memoize, once } from "../../../values/memoize.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { getLocation, isNew, type OnboardingInput } from "./onboarding-input.ts";
 
 /**
  * Returns the unguarded commands of the circuits that the state lacks on a host, and that an earlier apply has left there.
- * Each command maps to the steps that are the evidence.
+ * Each command maps to the steps that are the evidence. For a `run_once` command, they may be on any host of its circuit.
  *
  * @param changes all planned changes, including the unchanged instances
  * @param adopts whether the run uses `-adopt`
@@ -30,24 +33,42 @@ export function findEarlierRuns(
   const commands = changes.filter((change) => isNew(change) && isUnsafeToRepeat(change, loaded));
   if (commands.length === 0) return earlierRuns;
   const byLocation = Map.groupBy(changes, getLocation);
-  const getStoredObjects = once(() => new Set(changes.map(({ type, before }) => identify(type, before))));
-  // An object that the state has under another name, as in another circuit, is no trace of a lost state.
-  const isInState = ({ type, after }: OnboardingInput): boolean => {
-    const identity = identify(type, after);
-    return identity !== undefined && getStoredObjects().has(identity);
-  };
-  for (const [location, local] of Map.groupBy(commands, getLocation)) {
-    const neighbours = byLocation.get(location)!;
+  const getStoredObjects = once(() => new Set(changes.flatMap((one) => listIdentities(one, one.before))));
+  // An object that the state has in another circuit or under another address is no trace of a lost state.
+  const isInState = (step: OnboardingInput): boolean =>
+    listIdentities(step, step.after).some((identity) => getStoredObjects().has(identity));
+  /** Returns the steps of a location if the state lacks all of them, without the objects that it has under another name. */
+  const listLostSteps = memoize((steps: readonly OnboardingInput[]) =>
+    steps.every(isNew) ? steps.filter((step) => !isInState(step)) : [],
+  );
+  const listEvidence = memoize((steps: readonly OnboardingInput[]) =>
+    findEarlierApplyEvidence(steps, adopts).length === 0
+      ? []
+      : findEarlierApplyEvidence(listLostSteps(steps), adopts),
+  );
+  const byCircuit = Map.groupBy(byLocation.values(), ([first]) => first!.circuit);
+  for (const command of commands) {
+    const neighbours = byLocation.get(getLocation(command))!;
     if (!neighbours.every(isNew)) continue;
-    if (findEarlierApplyEvidence(neighbours, adopts).length === 0) continue;
-    const evidence = findEarlierApplyEvidence(
-      neighbours.filter((step) => !isInState(step)),
-      adopts,
-    );
-    if (evidence.length === 0) continue;
-    for (const command of local) earlierRuns.set(command, evidence);
+    const isShared = loaded.resources.get(command.resource)?.resource.origin?.runOnce === true;
+    const locations = isShared ? byCircuit.get(command.circuit)! : [neighbours];
+    const evidence = locations.flatMap(listEvidence);
+    if (storesSecret(command.type, command.after))
+      evidence.push(...listSecretHolders(command, locations.flatMap(listLostSteps), loaded));
+    if (evidence.length > 0) earlierRuns.set(command, evidence);
   }
   return earlierRuns;
+}
+
+/** Returns the existing objects that use the secret of a command. Without the secret, they can never be found up to date. */
+function listSecretHolders(
+  command: OnboardingInput,
+  steps: readonly OnboardingInput[],
+  { resources }: LoadedConfiguration,
+): readonly OnboardingInput[] {
+  const usesCommand = ({ resource }: OnboardingInput) =>
+    resources.get(resource)?.uses.includes(command.resource);
+  return steps.filter((step) => usesCommand(step) && findsOwnContent(step));
 }
 
 /** The commands of the ready-made modules are safe to repeat, and a `when` that uses the output of a command is a guard. */
@@ -59,8 +80,12 @@ function isUnsafeToRepeat(change: OnboardingInput, { resources }: LoadedConfigur
   return resource?.origin?.isReadyMade !== true;
 }
 
-function identify(name: string, object: Value): string | undefined {
-  const schema = providerSchema.resources.get(name);
-  if (schema === undefined || isNull(object)) return undefined;
-  return identifyObject({ name, schema }, unmarkDeep(object).value);
+/** Identifies an object by its address, and by each known identity of its machine. */
+function listIdentities(change: OnboardingInput, object: Value): readonly string[] {
+  const schema = providerSchema.resources.get(change.type);
+  if (schema === undefined || isNull(object)) return [];
+  const { value } = unmarkDeep(object);
+  return [undefined, ...listMachineIds(change)].flatMap(
+    (machine) => identifyObject({ name: change.type, schema }, value, machine) ?? [],
+  );
 }

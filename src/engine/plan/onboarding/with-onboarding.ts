@@ -10,8 +10,8 @@ import { decideOnboarding } from "./decide-onboarding.ts";
 import type { OnboardingInput } from "./onboarding-input.ts";
 
 /**
- * Returns the configured instances with their onboarding decisions. Without `-adopt`, it returns them unchanged, and
- * reports the commands that have probably run.
+ * Returns the configured instances with their onboarding decisions. Without `-adopt`, it returns them unchanged. It
+ * also reports the commands that have probably run and would run again.
  */
 export function withOnboarding(
   { adopts, loaded, shard, replace }: Pick<PlannerWorkingState, "adopts" | "loaded" | "shard" | "replace">,
@@ -24,10 +24,8 @@ export function withOnboarding(
     ...toInput(instance),
     isRequested: replace.has(instance.subject.address),
   }));
-  if (!adopts) {
-    problems.reportAll(checkEarlierRuns(inputs, loaded, shard !== undefined));
-    return configured;
-  }
+  problems.reportAll(checkEarlierRuns(inputs, loaded, { adopts, isShard: shard !== undefined }));
+  if (!adopts) return configured;
   const decisions = decideOnboarding(inputs, loaded, (resource) =>
     (shard?.importResource(resource) ?? []).map((instance) => ({ ...toInput(instance), isForeign: true })),
   );
