@@ -86,7 +86,7 @@ export { readBody, readSingleBlock } from "./declare/body-reader.ts";
 export { formatFileAndLine } from "./declare/labels.ts";
 export { readLiteralBoolean, readLiteralString } from "./declare/literal-arguments.ts";
 export { getLocalValues } from "./check/provider-dependency.ts";
-export { listFilteredCollections } from "./hosts/circuit-groups.ts";
+export { listFilteredCollections, readsGroups } from "./hosts/circuit-groups.ts";
 export { literalKey, literalString } from "./hosts/literal-expressions.ts";
 export {
   collectBodyExpressions,

@@ -78,6 +78,11 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
     const refuse = async () => (await run(1, "apply", "-auto-approve")).replace(/\s+/g, " ");
     declare("web", "canary");
     await apply(text);
+    if (runner.mode !== "plain") {
+      workspace.write("main.circuit.hcl", text.replace('"web")', '"wbe")'));
+      expect(await refuse()).toContain('Circuit "app" no longer selects any host');
+      workspace.write("main.circuit.hcl", text);
+    }
 
     declare("webs", "canary");
     expect(await refuse()).toMatch(/Group "web" is not in the inventory.*Did you mean "webs"/);

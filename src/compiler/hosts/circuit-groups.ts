@@ -45,7 +45,8 @@ export function buildCircuitGroups(
   return [...entries, ...inventories];
 }
 
-function readsGroups(hosts: Expression, locals: LocalValues): boolean {
+/** Checks whether a `hosts` expression uses the groups of a host, directly or through local values. */
+export function readsGroups(hosts: Expression, locals: LocalValues): boolean {
   let found = false;
   visitWithLocals(hosts, locals, (node) => {
     found ||= node.kind === "attributeAccess" && node.name === "groups";

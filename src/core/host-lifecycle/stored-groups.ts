@@ -28,6 +28,8 @@ export class StoredGroups {
   #isPaused = false;
   /** A former member of each vanished group. */
   readonly #vanished = new Map<string, string>();
+  /** Whether all compared instances of a host have its current groups. */
+  readonly #unchanged = new Map<string, boolean>();
 
   /** Reads `circuit_groups` and `forget_groups` from the provider's configuration. */
   configure(config: Value): void {
@@ -60,11 +62,18 @@ export class StoredGroups {
     const stored = decodeHostGroups(bytes);
     if (stored === undefined || this.#isPaused) return;
     const inventory = this.#inventory;
+    if (this.#unchanged.get(stored.host) !== false)
+      this.#unchanged.set(stored.host, isSameData(inventory.getGroups(stored.host), stored.names));
     for (const group of stored.names) {
       if (inventory.groups.has(group) || this.#forgotten.includes(group)) continue;
       const member = [host, stored.host, inventory.findHost(ssh)].find((name) => inventory.getGroups(name));
       if (member !== undefined) this.#vanished.getOrInsert(group, member);
     }
+  }
+
+  /** Checks whether a compared host is still in the inventory, with exactly its stored groups. */
+  isUnchanged(host: string): boolean {
+    return this.#unchanged.get(host) === true;
   }
 
   /** Returns the response of a read or an apply, with the current groups of the host in its private data. */

@@ -128,7 +128,7 @@ export async function planState(
     problems,
   );
   if (decided === undefined) return undefined;
-  const errors = checkVanishedGroups(provider.storedGroups, decided.plan, { state: start.state, loaded });
+  const errors = checkVanishedGroups(provider.storedGroups, decided.plan, loaded, start.state);
   return problems.reportAll(errors) ? decided : undefined;
 }
 

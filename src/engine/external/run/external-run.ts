@@ -264,7 +264,7 @@ async function checkAndNarrowPlan(
   if (failures.length > 0) return { refusals: failures };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   const found = [
-    ...checkVanishedGroups(log.getStoredGroups(), plan),
+    ...checkVanishedGroups(log.getStoredGroups(), plan, loaded),
     ...checkEmptiedCircuits(plan, loaded),
     ...runOnceWarnings(plan, loaded, { ...options, isExternal: true }),
   ];

@@ -23,9 +23,10 @@ async function changeHosts(
 }
 
 test.each([
-  [filter('"wbe"'), "web", /^Circuit "c" no longer has any hosts/],
-  ["local.misspelled", "web", /^Circuit "c" no longer has any hosts/],
+  [filter('"wbe"'), "web", /^Circuit "c" no longer selects any host/],
+  ["local.misspelled", "web", /^Circuit "c" no longer selects any host/],
   [filter('"web"'), "wbe", /^Group "web" is not in the inventory: .* Did you mean "wbe"\?/],
+  [`false ? ${filter('"web"')} : {}`, "web", /^Circuit "c" no longer has any hosts/],
   ["{ for name, host in local.all : name => host if false }", "web", /^Circuit "c" no longer has any hosts/],
 ])("reports hosts = %s if the inventory has the group %s", async (hosts, webGroup, problem) => {
   expect(await changeHosts(hosts, { webGroup })).toEqual([expect.stringMatching(problem)]);

@@ -55,6 +55,16 @@ test.each([uses.hosts, uses.when])("refuses them if the host is renamed too: %#"
   expect(await apply("1")).toMatchObject({ problems: refusal, hosts: [] });
 });
 
+test("refuses the removals of a group that is misspelled in hosts", async () => {
+  const { write, apply } = await setUp(uses.hosts);
+  write(inventory("web", "[unused]\n"), "hosts");
+  write(uses.hosts.replace('"web"', '"wbe"'));
+  const problems = [expect.stringMatching(/^Circuit "c" no longer selects any host/)];
+  expect(await apply("1")).toMatchObject({ problems, hosts: [] });
+  write(circuit("{}", thingStep("one")));
+  expect((await apply("1")).on("m1")).toBe("one");
+});
+
 test("refuses a removal on another host, even if the members are not selected", async () => {
   const members = 'for_each = toset([for name, one in local.all : name if contains(one.groups, "web")])';
   const steps = thingStep("one", 'when = host.name == "a"');
