@@ -216,13 +216,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await setUp(circuit("a", file("config") + steps), "a/config").apply("-auto-approve")).toBe(ran);
   });
 
-  test("does not repeat a run_once command on a new first host without the state", async () => {
-    const steps = file("config") + command("seed", "", "run_once = true");
-    const { run, apply } = setUp(circuit("a b", steps), "a/other b/config");
-    expect(await run("plan", 1)).toContain("web/seed on a (already in place: config)");
-    expect(await apply()).toBe("");
-  });
-
   test("keeps a command recorded if an earlier step fails", async () => {
     const wait = block("step", "gate", "wait_for", `path = ${path("open")}\ntimeout = 1`);
     const steps = file("config") + wait + file("late") + command("seed") + command("warm");
@@ -564,10 +557,8 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     await run("plan -detailed-exitcode");
   });
 
-  test("runs a shared handler for a bare host, and a run_once command only if all hosts are bare", async () => {
+  test("runs a shared handler and a run_once command for a bare host", async () => {
     expect(await setUp(shared(""), "a/config b/config").apply()).toBe("reload warm-c");
-    expect(await setUp(shared(""), "b/config c/config").apply()).toBe("reload warm-a");
-    const bare = setUp(shared(""), "a/other b/other c/other");
-    expect(await bare.apply()).toBe("migrate-a reload warm-a warm-b warm-c");
+    expect(await setUp(shared(""), "b/config c/config").apply()).toBe("migrate-a reload warm-a");
   });
 });

@@ -65,7 +65,7 @@ export const state: ExplanationTopic = {
       example: shell("conn3x apply -adopt -replace=shop/warm_cache"),
       notes: [
         "The plan fails if at least one object with content of its own is up to date, and no more are missing than are up to date. Files that are older than `/etc/machine-id` came with the host and do not count, nor do those that an installer writes, such as `/etc/hostname`.",
-        "For a `run_once` command, every host of its circuit counts. For a command that stores a secret, any existing object that uses the secret is enough. `-adopt` cannot record such a command.",
+        "For a command that stores a secret, any existing object that uses the secret is enough. `-adopt` cannot record such a command.",
         "Conn3x cannot detect an earlier run if the selected steps include no such object. Handlers, the commands of ready-made modules, and commands whose `when` uses a read or the output of a command are not checked.",
       ],
       guide: "guides/state.md",

@@ -19,7 +19,7 @@ import { getLocation, isNew, type OnboardingInput } from "./onboarding-input.ts"
 
 /**
  * Returns the unguarded commands of the circuits that the state lacks on a host, and that an earlier apply has left there.
- * Each command maps to the steps that are the evidence. For a `run_once` command, they may be on any host of its circuit.
+ * Each command maps to the steps that are the evidence.
  *
  * @param changes all planned changes, including the unchanged instances
  * @param adopts whether the run uses `-adopt`
@@ -50,11 +50,12 @@ export function findEarlierRuns(
   for (const command of commands) {
     const neighbours = byLocation.get(getLocation(command))!;
     if (!neighbours.every(isNew)) continue;
-    const isShared = loaded.resources.get(command.resource)?.resource.origin?.runOnce === true;
-    const locations = isShared ? byCircuit.get(command.circuit)! : [neighbours];
-    const evidence = locations.flatMap(listEvidence);
-    if (storesSecret(command.type, command.after))
+    const evidence = [...listEvidence(neighbours)];
+    if (storesSecret(command.type, command.after)) {
+      const isShared = loaded.resources.get(command.resource)?.resource.origin?.runOnce === true;
+      const locations = isShared ? byCircuit.get(command.circuit)! : [neighbours];
       evidence.push(...listSecretHolders(command, locations.flatMap(listLostSteps), loaded));
+    }
     if (evidence.length > 0) earlierRuns.set(command, evidence);
   }
   return earlierRuns;
