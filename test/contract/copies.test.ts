@@ -206,7 +206,7 @@ describe("the store", () => {
     expect(contents()).toEqual(["aaaa", "cccc"]);
   });
 
-  test("deletes the copies that are too old", async () => {
+  test("loses the copies that are too old in a run that makes no copy", async () => {
     const { path, store, apply, contents } = await setUp();
     fs.mkdirSync(store, { mode: 0o700 });
     for (const [id, days] of [
@@ -222,9 +222,8 @@ describe("the store", () => {
         fs.utimesSync(`${store}/${name}`, time, time);
       }
     }
-    fs.writeFileSync(path, "by hand");
     await apply(step("file", { path, content: "one\n" }), 'copies_max_age = "2d"');
-    expect(contents()).toEqual(["1 days", "by hand"]);
+    expect(contents()).toEqual(["1 days"]);
   });
 
   test("rejects an invalid limit", async () => {

@@ -1,7 +1,9 @@
 /** @module Gives out the sessions that can write to a host. The rest of the core has only read-only sessions. */
+
 import { getHostIdentity } from "../../host/login/index.ts";
 import { formatLogLine, type ReadOnlySession, type Session } from "../../host/ssh/index.ts";
 import { stepPath } from "../../values/step-name.ts";
+import { expireCopies } from "../copies/expire-copies.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { HostChange } from "./host-change.ts";
@@ -27,6 +29,7 @@ export async function changeHost<T>(
   const withEvidence =
     <Request extends readonly unknown[], Response>(send: (...request: Request) => Response) =>
     (...request: Request) => {
+      expireCopies(changes[0]!, plain);
       for (const change of changes) attachEvidence(plain, change);
       return send(...request);
     };

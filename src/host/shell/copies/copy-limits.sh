@@ -1,16 +1,8 @@
-# Keeps the store $c3x_copy_store within its limits. Needs copy-store.sh and these variables:
-#   c3x_copy_minutes  The maximum age.
-#   c3x_copy_bytes    The maximum total size.
-#   c3x_copy_run      The identifier of the run.
+# Keeps the store $c3x_copy_store within its size limit. Needs copy-expiry.sh and these variables:
+#   c3x_copy_bytes  The maximum total size.
+#   c3x_copy_run    The identifier of the run.
 #
 # The file .used has the identifier of a run and the total size, so that a run which makes many copies lists the store only once.
-
-# c3x_delete_copy FILE
-# Deletes the copy FILE, which is STORE/ID. A directory outside the store is deleted with its last copy.
-c3x_delete_copy() {
-  [ ! -L "$1" ] || (c3x_enter_copy "$1" && rm -f "./${1##*/}" && c3x_copy_left=${PWD##*/} && cd -P .. && rmdir "./$c3x_copy_left")
-  rm -f "$1.info" "$1"
-}
 
 # c3x_reserve_copy SIZE
 # Makes room for SIZE bytes, and fails if that is impossible.
@@ -18,19 +10,9 @@ c3x_reserve_copy() {
   c3x_copy_counted=
   read -r c3x_copy_counted c3x_copy_used <"$c3x_copy_store/.used"
   if [ "$c3x_copy_counted" != "$c3x_copy_run" ] || ! [ $((c3x_copy_used + $1)) -le "$c3x_copy_bytes" ]; then
-    c3x_expire_copies
     c3x_evict_copies "$1" || return
   fi
   echo "$c3x_copy_run $((c3x_copy_used + $1))" >"$c3x_copy_store/.used" || :
-}
-
-# c3x_expire_copies
-# Deletes the copies that are too old, including those that a killed script has left incomplete.
-c3x_expire_copies() {
-  # shellcheck disable=SC2044 # The paths contain no spaces.
-  for c3x_copy_old in $(find "$c3x_copy_store/" -name '????????T??????Z-*' -mmin +"$c3x_copy_minutes"); do
-    c3x_delete_copy "${c3x_copy_old%.info}"
-  done
 }
 
 # c3x_read_copy_info INFO

@@ -6,6 +6,7 @@ import { lines, raw, type Script, script } from "../script.ts";
 import { registerLibrary } from "../shared-script-fragments.ts";
 import { walkFunctions } from "../walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../walk/safety-checks.ts";
+import expiryLibrary from "./copy-expiry.sh";
 import limitsLibrary from "./copy-limits.sh";
 import locationLibrary from "./copy-location.sh";
 import { copyStoreFunctions } from "./copy-store.ts";
@@ -35,7 +36,7 @@ const copyFunctions = registerLibrary(
   lines([
     copyStoreFunctions,
     trySyncFunction,
-    ...[keepCopyLibrary, limitsLibrary, locationLibrary, packagedFileLibrary].map(raw),
+    ...[keepCopyLibrary, expiryLibrary, limitsLibrary, locationLibrary, packagedFileLibrary].map(raw),
   ]),
 );
 
@@ -51,10 +52,17 @@ export const buildCopyPrelude = (
   token: string,
 ): Script => script`c3x_copy_token=${token}
 c3x_copy_reason=${reason} c3x_copy_step=${step.replaceAll(/\p{Cc}/gu, " ")} c3x_copy_secrets=${secrets ?? ""}
-c3x_copy_minutes=${limits.maxAgeMinutes} c3x_copy_bytes=${limits.maxBytes} c3x_copy_run=${runId}
+c3x_copy_bytes=${limits.maxBytes} c3x_copy_run=${runId}
 ${lines([walkFunctions, safetyCheckFunctions, copyFunctions])}
 ${unlessIntact === undefined ? raw("") : copyChangedFiles(unlessIntact)}
 `;
+
+/** Returns a script that deletes the effective user's old copies. It cannot fail, print anything or change its shell. */
+export const buildCopyExpiry = ({ maxAgeMinutes }: CopyLimits): Script => script`(
+${lines([copyStoreFunctions, raw(expiryLibrary)])}
+c3x_copy_minutes=${maxAgeMinutes}
+c3x_expire_copies
+) </dev/null >/dev/null 2>&1 || :`;
 
 function copyChangedFiles(hashes: ReadonlyMap<string, string | undefined>): Script {
   const list = [...hashes].map(([path, sha256 = "-"]) => `${sha256}  ${path}`).join("\n");

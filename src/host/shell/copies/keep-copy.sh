@@ -1,5 +1,5 @@
-# Copies a file before a script overwrites or deletes it (rule P9). Needs copy-store.sh, copy-limits.sh, copy-location.sh,
-# packaged-file.sh, try-sync.sh, safe-walk.sh and safety-checks.sh. copy-request.ts sets these variables:
+# Copies a file before a script overwrites or deletes it (rule P9). Needs copy-store.sh, copy-expiry.sh, copy-limits.sh,
+# copy-location.sh, packaged-file.sh, try-sync.sh, safe-walk.sh and safety-checks.sh. copy-request.ts sets these variables:
 #   c3x_copy_reason   "adoption", "update" or "removal".
 #   c3x_copy_step     The name of the step.
 #   c3x_copy_secrets  "copy" or "skip" if the step's files may hold its secrets, and otherwise empty.
