@@ -30,6 +30,7 @@ import { createWriteGate } from "./change/write-gate.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { addCopyReports } from "./copies/copy-diagnostics.ts";
 import { checkCopyLimits } from "./copies/copy-settings.ts";
+import { recordSecretFiles } from "./copies/secret-files.ts";
 import { applyOnCurrentHost, planOnCurrentHost } from "./current-host.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { hasDeferredStart } from "./handlers/deferred-start.ts";
@@ -293,6 +294,7 @@ export function createProvider({
       withoutConnecting(context, () => {
         recordPeer(context, kind, { state: request.prior, private: request.priorPrivate, isApplied: false });
         recordPlannedInstance(context, kind, request, planned, data);
+        recordSecretFiles(context, kind, { ...request, planned });
         recordHandler(context, kind, { ...request, planned });
       });
     },

@@ -153,6 +153,40 @@ describe("an edit", () => {
   });
 });
 
+describe("a file with the secret of another step", () => {
+  test.each([
+    ["a write-only setting", (value: string) => `secret_line = "pw=${value}"`],
+    ["a sensitive value", (value: string) => `line = sensitive("pw=${value}")`],
+  ])("is copied only when it is adopted, for %s", async (_, setting) => {
+    const { root, path, apply, contents } = await setUp();
+    const other = `${root}/other.conf`;
+    const circuit = (password: string) =>
+      step("line", { path, regexp: "^port=", line: "port=2" }, "port") +
+      step("line", { path: other, regexp: "^port=", line: "port=2", create: true }, "other") +
+      `step "pw" {\nline {\npath = "${path}"\nregexp = "^pw="\n${setting(password)}\n}\n}\n`;
+    fs.writeFileSync(path, "port=1\n", { mode: 0o600 });
+    await apply(circuit("first-password"));
+    fs.writeFileSync(path, "port=3\npw=first-password\n");
+    fs.writeFileSync(other, "port=4\n");
+    fs.chmodSync(other, 0o600);
+    await apply(circuit("first-password"));
+    expect(fs.readFileSync(path, "utf8")).toBe("port=2\npw=first-password\n");
+    expect(contents()).toEqual(["port=1\n", "port=4\n"]);
+  });
+
+  test("is not copied if it is assembled from a rotated secret", async () => {
+    const { root, path, apply, contents } = await setUp();
+    const directory = `${root}/parts`;
+    const circuit = (password: string) =>
+      step("file", { path: `${directory}/pw`, secret_content: password, mode: "0600" }, "part") +
+      step("fragments", { path, directory, mode: "0600", triggers: { part: "${step.part.revision}" } });
+    await apply(circuit("first-password"));
+    await apply(circuit("second-password"));
+    expect(fs.readFileSync(path, "utf8")).toBe("second-password\n");
+    expect(contents()).toEqual([]);
+  });
+});
+
 describe.each(["tree", "archive"])("the files of the kind %s", (kind) => {
   test("are copied only if Conn3x did not write them", async () => {
     const { root, directory, apply, contents } = await setUp();

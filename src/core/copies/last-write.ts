@@ -1,6 +1,8 @@
 /** @module Determines which content on a host an earlier apply has written, from the stored object and the latest facts. */
 
 import { isDeepStrictEqual } from "node:util";
+import type { Claim } from "../../model/claim.ts";
+import { isSameKey, pathKey, propertyKey } from "../../model/key.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
@@ -49,9 +51,12 @@ interface Evidence {
   readonly found: ReadResult<unknown>;
   readonly editedFiles: EditedFileRecords | undefined;
   readonly origins: ContentOrigins;
+  /** Returns the claims of the applied object. */
+  readonly listClaims: () => readonly Claim[];
 }
 
-export function describeLastWrite({ kind, applied, found, editedFiles, origins }: Evidence): LastWrite {
+export function describeLastWrite(evidence: Evidence): LastWrite {
+  const { kind, applied, found, editedFiles, origins, listClaims } = evidence;
   const isIntact = once(() => {
     if (found.state !== "present" || hasDrifted(kind, applied, found.facts)) return false;
     return !wouldRewrite(kind, applied, found);
@@ -67,14 +72,18 @@ export function describeLastWrite({ kind, applied, found, editedFiles, origins }
     },
     getWrittenHash: (path) =>
       editedFiles?.get(path)?.edited ?? findFile(kind, applied, found, path)?.delivered,
-    // The step's own part is the one that its removal would take away.
+    // The step's own part is the whole file if it claims that, and otherwise the part that its removal would take away.
     omitOwnPart(target, content) {
       if (!isIntact()) return content;
+      if (listClaims().some((claim) => setsWholeFile(claim, target))) return Buffer.alloc(0);
       const remainders = listDeletions().map((operation) => findRemainder(operation, target));
       return remainders.find((remainder) => remainder !== undefined) ?? content;
     },
   };
 }
+
+const setsWholeFile = ({ key, role }: Claim, path: string): boolean =>
+  role === "sets" && isSameKey(key, propertyKey(pathKey(path), "content"));
 
 /** Returns the content that an operation leaves in a file, or undefined if it does not change that file. */
 function findRemainder(operation: Operation, target: string): Buffer | undefined {

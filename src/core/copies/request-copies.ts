@@ -3,10 +3,9 @@
 import type { CopyRequest } from "../../host/shell/copies/copy-request.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { secretEditMarker } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { metadataSettingNames } from "../../resources/framework/paths/settings.ts";
-import { isFileContent, secretContentFlag } from "../../resources/framework/text/file-content.ts";
+import { isFileContent } from "../../resources/framework/text/file-content.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -15,16 +14,15 @@ import { stepPath } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { declaresAbsence } from "../guards/kind-safeguards.ts";
-import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
-import { getLaterEdits } from "../later-edits/conceal-edits.ts";
 import { findPeer } from "../objects/object-peers.ts";
+import { listClaimsOnHost } from "../ownership/step-scope.ts";
 import { createdObject, decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
-import { hasSecretForm, setsWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { getContentOrigins } from "./content-origins.ts";
 import { decideCopies } from "./decide-copies.ts";
 import { describeLastWrite, type LastWrite, noWrite } from "./last-write.ts";
 import { getCopyKey } from "./pending-copies.ts";
+import { locateSecrets } from "./secret-files.ts";
 
 interface CopyingChange extends HostChange {
   readonly kind: StepKind;
@@ -46,7 +44,7 @@ export function requestCopies(change: CopyingChange, { desired, found, operation
   const isExplicitDeletion = change.action === "remove" && desired.on_remove === "delete";
   if (limits === undefined || operations.length === 0 || isExplicitDeletion) return;
   const reason = getReason(change);
-  const secrets = locateSecrets(change);
+  const secrets = locateSecrets(change, request);
   if (secrets === "any file" && reason !== "adoption") return;
   const lastWrite = findLastWrite(change, found);
   const origins = getContentOrigins(change);
@@ -77,22 +75,6 @@ function getReason(change: CopyingChange): CopyRequest["reason"] {
   return adopts ? "adoption" : "update";
 }
 
-/** Returns the files that may hold a secret of the step. Kinds that choose the file for a secret themselves make it private. */
-function locateSecrets({ kind, request }: CopyingChange): "any file" | "private files" | undefined {
-  const { prior, planned, config } = request;
-  const hasSecretEdits = [prior, planned].some((one) =>
-    [getLaterEdits(one)].flat().includes(secretEditMarker),
-  );
-  if (hasUndeclaredSecrets(kind.schema, request) || hasSecretEdits) return "any file";
-  const hasWriteOnlySecret =
-    setsWriteOnly(kind, config) || hasSecretForm(kind, prior) || hasSecretFlag(prior);
-  if (!hasWriteOnlySecret) return undefined;
-  return kind.secretFile === undefined ? "private files" : "any file";
-}
-
-const hasSecretFlag = (object: Value): boolean =>
-  typeof getFields(object)?.get(secretContentFlag)?.data === "boolean";
-
 function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): LastWrite {
   const { context, kind, request } = change;
   // A renamed step continues the work of another instance.
@@ -103,9 +85,15 @@ function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): LastW
   // These objects have been read from the host, so the configuration may never have had their content.
   const isOnlyRead = data.imported === true || (ignoresContent(kind, stored) && !createdObject(data));
   if (isOnlyRead) return noWrite;
-  const applied = plainObject(lastApplied(stored, data));
-  const { editedFiles } = data;
-  return describeLastWrite({ kind, applied, found, editedFiles, origins: getContentOrigins(change) });
+  const applied = lastApplied(stored, data);
+  return describeLastWrite({
+    kind,
+    applied: plainObject(applied),
+    found,
+    editedFiles: data.editedFiles,
+    origins: getContentOrigins(change),
+    listClaims: () => listClaimsOnHost(change, applied),
+  });
 }
 
 /** A step that delivers files has nothing else to ignore than their metadata and the source of their content. */

@@ -23,6 +23,8 @@ export class HostRecord {
   readonly createdDirectories = new Set<string>();
   /** The paths of the directories whose own step this run has deleted. They remain if they were not empty yet. */
   readonly releasedDirectories = new Set<string>();
+  /** The paths of the files to which a planned step writes a secret (rule P9). */
+  readonly secretFiles = new Set<string>();
   /** The sessions through which this run has deleted the expired copies. */
   readonly sessionsWithExpiry = new WeakSet<object>();
   /** The claim keys of the objects that a removal has created ahead of their own steps (rule X7). */

@@ -14,6 +14,7 @@ import { listRunConditions } from "../../values/schema/attribute-flags.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
+import { recordSecretFiles } from "../copies/secret-files.ts";
 import { findPendingCover, withoutHiddenObject } from "../covers/pending-cover.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { mayExpose } from "../exposure/plan-exposure.ts";
@@ -208,6 +209,7 @@ function recordPlanned(
   data: PrivateData,
 ): void {
   recordPlannedInstance(context, kind, request, planned, data);
+  recordSecretFiles(context, kind, { ...request, planned });
   recordHandler(context, kind, { ...request, planned });
   recordPlannedRestores(context, request.prior, planned, data);
 }

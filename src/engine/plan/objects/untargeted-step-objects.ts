@@ -17,9 +17,11 @@ import type { PlannerWorkingState } from "../planning-state.ts";
 export function recordUnselected({ selection, refreshed, provider }: PlannerWorkingState): void {
   if (!selection.isPartial) return;
   for (const [resource, instances] of refreshed) {
-    for (const { subject, type, object, private: priorPrivate } of instances.values()) {
+    for (const { subject, type, object, marks, private: priorPrivate } of instances.values()) {
       if (isNull(object) || selection.includes(resource, subject)) continue;
-      provider.recordUnplanned?.({ type: type.name, prior: object, config: object, priorPrivate }, object);
+      const sensitivePaths = marks.map(({ path }) => path);
+      const request = { type: type.name, prior: object, config: object, priorPrivate, sensitivePaths };
+      provider.recordUnplanned?.(request, object);
     }
   }
 }
