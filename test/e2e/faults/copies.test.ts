@@ -79,6 +79,38 @@ describeLab("copies of content that Conn3x did not write", () => {
     expect(await printCopies()).toContain("# mark");
   });
 
+  test.each([
+    [
+      "systemd_unit",
+      (n: number) => ({ name: "copied.service", content: `[Service]\nExecStart=/bin/echo ${n}\n` }),
+    ],
+    ["timer", (n: number) => ({ name: "timed", command: `/bin/echo ${n}`, on_calendar: `0${n}:00` })],
+    ["hostname", (n: number) => ({ name: `host${n}`, live: false })],
+  ])("an edit of a %s step does not copy the step's own file", async (kind, settings) => {
+    const stored = await made(kind, settings(1));
+    await sh(`rm -rf ${store}`);
+    await made(kind, settings(2), await driver(kind).read(stored));
+    expect(await printCopies()).toBe("");
+  });
+
+  test("the file of a repository's key is copied when the step adopts it, or deletes it after an edit", async () => {
+    const path = "/etc/apt/keyrings/copied.asc";
+    const unsigned = { name: "copied", url: "file:/srv/c", suites: ["./"], update_cache: false };
+    const signed = {
+      ...unsigned,
+      key: "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nYQ==\n-----END PGP PUBLIC KEY BLOCK-----\n",
+    };
+    const edit = async (settings: typeof unsigned, stored: StoredInstance) =>
+      made("repository", settings, await driver("repository").read(stored));
+    await sh(`mkdir -p /etc/apt/keyrings; echo earlier >${path}`);
+    const stored = await edit(signed, await made("repository", unsigned));
+    expect(await printCopies()).toContain("earlier");
+    await sh(`echo edited >>${path}`);
+    const last = await edit(unsigned, stored);
+    expect(await printCopies()).toContain("edited");
+    await driver("repository").apply(await driver("repository").read(last), undefined);
+  });
+
   test("a crontab is copied only when an operator's change of a job is reverted", async () => {
     await sh("echo '@daily other' | crontab -u deploy -");
     const job = { name: "a", crontab: "deploy", marker: "#a", schedule: "0 1 * * *", command: "one" };

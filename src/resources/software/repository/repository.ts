@@ -239,6 +239,7 @@ function setUpRepository({
       script: writeRepository(desired, facts, {
         definition: format.addEnabledFlag(rendered, enabled),
         writesKey,
+        adoptsKey: writesKey && facts.keySha256 !== null && keyPath(prior) !== keyPath(desired),
         acceptedFields,
         obsoleteKey,
       }),

@@ -1,5 +1,6 @@
 import {
   type Desired,
+  foreignContentMarker,
   keepCopyAt,
   lines,
   produceFile,
@@ -21,6 +22,8 @@ import { acceptRelease } from "./vendor-change.ts";
 export interface RepositoryChange {
   readonly definition: string;
   readonly writesKey: boolean;
+  /** Whether a file that the step did not manage so far is at the path of the key. */
+  readonly adoptsKey: boolean;
   /** The fields of the release file whose new values apt accepts in place of those that it has cached. */
   readonly acceptedFields: readonly string[];
   /** The path of a signing key to delete, because the step no longer uses it. */
@@ -31,6 +34,9 @@ const lockOptions = { lockTimeout: 300 };
 
 const writeFile = (path: string, produce: Script): Script =>
   script`${produceFile({ path, mode: 0o644, follow: true, parents: true }, produce)} || exit`;
+
+const deleteFile = (path: string): Script => script`${keepCopyAt(path)}
+rm -f -- ${path} || exit`;
 
 const printContent = (content: string): Script => script`printf %s ${content} >"$held"`;
 
@@ -66,13 +72,14 @@ export function writeRepository(
       programCheckFunctions,
       script`c3x_repository_file=${path} c3x_repository_key=${keyPath} c3x_stamp=${manager.lists.stamp}`,
       raw(rollbackScript),
+      ...(change.adoptsKey ? [foreignContentMarker] : []),
       ...(change.writesKey && key !== undefined ? [writeFile(keyPath, key)] : []),
       writeFile(path, printContent(change.definition)),
       ...(format.activate ? [script`${format.activate(desired)} || exit`] : []),
       ...(testsIndex ? [script`${format.refresh(desired)} || exit`] : []),
       ...(testsIndex && change.acceptedFields.length > 0 ? [acceptRelease(path, change.acceptedFields)] : []),
       raw("trap c3x_finish EXIT"),
-      ...(change.obsoleteKey === undefined ? [] : [script`rm -f -- ${change.obsoleteKey}`]),
+      ...(change.obsoleteKey === undefined ? [] : [deleteFile(change.obsoleteKey)]),
     ]),
   );
 }
@@ -88,5 +95,8 @@ export const deleteRepository = (
   { manager, format }: RepositoryFacts,
   createdKey: boolean,
 ): Script =>
-  script`${keepCopyAt(format.path(prior))}
-rm -f -- ${format.path(prior)} ${createdKey && hasKey(prior) ? [format.keyPath(prior)] : []} ${manager.lists.stamp}`;
+  lines([
+    deleteFile(format.path(prior)),
+    ...(createdKey && hasKey(prior) ? [deleteFile(format.keyPath(prior))] : []),
+    script`rm -f -- ${manager.lists.stamp}`,
+  ]);
