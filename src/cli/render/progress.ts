@@ -18,6 +18,8 @@ export interface ProgressOptions {
    * generic "Created" or "Updated".
    */
   readonly effects?: ReadonlyMap<string, ChangeEffect>;
+  /** The addresses of the removals that only revoke access, and leave their file or account on the host. */
+  readonly revocations?: ReadonlySet<string>;
   /**
    * The plan's output format. Progress lines show resource addresses if it is `resources`. By default, they show step
    * names.
@@ -185,7 +187,7 @@ function describeStart(event: Extract<Event, { kind: "apply_start" }>, effects: 
 /** Returns the result of an operation, such as `Created`, or undefined if the operation is not shown. */
 export function describeResult(
   event: Extract<Event, { kind: "apply_complete" }>,
-  { effects }: ProgressOptions,
+  { effects, revocations }: ProgressOptions,
 ): string | undefined {
   if (isHidden(event, effects)) return undefined;
   const { subject, action, kept = false, unchanged = false } = event;
@@ -196,6 +198,7 @@ export function describeResult(
     effect === "updated" || effect === "replaced" || (effect === "removed" && action !== "create");
   if (event.skipped && !hadObject) return skippedLabel;
   if (event.skipReason !== undefined) return `Skipped (${event.skipReason})`;
+  if (revocations?.has(subject.address) && action !== "create") return "Revoked access";
   if (!isAction(subject)) return getEffectLabels(event, effects)?.done ?? completionLabels[action];
   if (isHandlerRun(event)) return "Ran";
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";

@@ -88,6 +88,13 @@ test.each(["timeout", "close"])("keeps the order of steps until the %s if a host
   expect(take()).toEqual(["config on h0: Created after 0.0s", "later on h0: Created after 0.0s"]);
 });
 
+test("reports a revocation, and no deletion, for a file that only loses its grants", () => {
+  const removal = change({ member: "sudo", host: "h0", decision: { action: "delete", revokes: "grants" } });
+  const { end, take } = open(plan([removal]));
+  end([removal], { action: "delete" });
+  expect(take()).toEqual(["sudo on h0: Revoked access after 0.0s"]);
+});
+
 test("omits a step that only changes the state, unless it fails", () => {
   const adopted = ["a", "b"].map((host) =>
     change({ host, decision: { action: "create", found: "as_wanted" } }),

@@ -8,7 +8,8 @@ import type { StepProgress } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Event, EventSubject, Plan, PlannedChange } from "../../engine/index.ts";
 import { type ChangeEffect, classifyEffect, isBookkeeping } from "../../engine/json/index.ts";
-import { getScheduledAction } from "../../revision/plan-decision.ts";
+import { revokesInPlace } from "../../revision/decide-removal.ts";
+import { getRevocation, getScheduledAction } from "../../revision/plan-decision.ts";
 import { compareText } from "../../values/set-order.ts";
 import { displayName } from "../../values/step-name.ts";
 import {
@@ -66,13 +67,16 @@ export class ProgressLog {
   /** Registers the changes of the plan that is about to be applied. */
   startApply(plan: Plan): void {
     const effects = new Map<string, ChangeEffect>();
-    this.#options = { ...this.#options, effects, instances: plan.changes };
+    const revocations = new Set<string>();
+    this.#options = { ...this.#options, effects, revocations, instances: plan.changes };
     if (this.#options.format === "resources") return;
     for (const change of plan.changes) {
       const effect = classifyEffect(change);
       // A new object has the default labels, and a first apply may create hundreds of thousands.
       if (effect === "new" && change.decision.action === "create") continue;
       if (change.deposed === undefined) effects.set(change.address, effect);
+      if (effect === "removed" && revokesInPlace(getRevocation(change.decision)))
+        revocations.add(change.address);
     }
     if (!this.#isExpanded) this.#createGroups(plan);
   }

@@ -114,7 +114,13 @@ export function decideVerdict(released: ReleasedObject, declared: DeclaredObject
       kept: [ownObject, ...kept],
     };
   }
-  return kept.length === 0 ? undefined : { decision: withKeptParts(released, kept), kept };
+  if (kept.length === 0) return undefined;
+  const adjusted = withKeptParts(released, kept);
+  return { decision: grants.keepsAccess ? withoutRevocation(adjusted) : adjusted, kept };
+}
+
+function withoutRevocation({ revokes: _, besides = [], ...decision }: Decision): Decision {
+  return { ...decision, besides: [...besides, "keeps the access, which another step declares"] };
 }
 
 function getRetention(sharesContents: boolean, isOwnReplacement: boolean): NonNullable<Verdict["retention"]> {

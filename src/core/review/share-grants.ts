@@ -1,7 +1,7 @@
 /** @module Compares the grants that a removed step declared in files with those of the other changes of a plan. */
 
-import type { Key } from "../../model/key.ts";
-import { createGrantMatcher, kinds } from "../../resources/index.ts";
+import { includesKey, type Key } from "../../model/key.ts";
+import { createGrantMatcher, getGrantKey, kinds } from "../../resources/index.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import type { DeclaredObjects } from "../ownership/declared-objects.ts";
 import { listGrantFiles, mayHaveGrant } from "../revocation/grant-files.ts";
@@ -15,9 +15,11 @@ interface SharedGrants {
   readonly kept: readonly Key[];
   /** Whether the core must revoke a grant that no other step declares. */
   readonly hasUnshared: boolean;
+  /** Whether the kind's own revocation ends no access, because other steps declare every grant. */
+  readonly keepsAccess: boolean;
 }
 
-const nothingShared: SharedGrants = { kept: [], hasUnshared: false };
+const nothingShared: SharedGrants = { kept: [], hasUnshared: false, keepsAccess: false };
 
 /** Returns the grants that a change must leave on its host. */
 export function shareGrants(change: Change, declared: DeclaredObjects): SharedGrants {
@@ -49,5 +51,14 @@ export function shareGrants(change: Change, declared: DeclaredObjects): SharedGr
   const grants = files
     .flatMap(({ statements = [] }) => statements)
     .filter(({ grant }) => grant !== undefined);
-  return { kept, hasUnshared: !revokesItself && !grants.every(isKept) };
+  const areAllKept = grants.every(isKept);
+  // A file whose content is not known yet spares every grant, but may not declare them.
+  const areAllKnown = files.every(
+    ({ path, statements }) => statements !== undefined && !includesKey(kept, getGrantKey(path)),
+  );
+  return {
+    kept,
+    hasUnshared: !revokesItself && !areAllKept,
+    keepsAccess: revokesItself && areAllKept && areAllKnown,
+  };
 }

@@ -242,8 +242,11 @@ const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
  * `is removed if it is empty`.
  */
 function describeRemoval({ type, before, decision }: PlannedChange, be: string, why: string): string {
-  if (revokesInPlace(getRevocation(decision)))
-    return `${withReason(`${be} removed from the state`, why)}, but stays on the host`;
+  const revocation = getRevocation(decision);
+  if (revokesInPlace(revocation)) {
+    const remainder = revocation === "grants" ? "the file stays" : "stays";
+    return `${withReason(`${be} removed from the state`, why)}, but ${remainder} on the host`;
+  }
   const phrase = getKindPhrase(type, "removal", before);
   if (phrase === undefined) return withReason(`${be} removed`, why);
   // The phrase is in the present tense, but a plan describes its other rows with "will be".
