@@ -1,7 +1,9 @@
 /** The revocation of the keys that steps of different kinds declare in a file. `test/e2e/removal` tests real logins. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { userInfo } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { getRevocation } from "../../src/revision/plan-decision.ts";
 import { createEmbeddedFixture, type EmbeddedFixture, formatDiagnosticEvents } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
@@ -132,3 +134,18 @@ test("does not keep a key for a step that restricts it", async () => {
   await apply(step("b", "line", { line: `restrict ${alice.trim()}` }));
   expect(read()).toBe(`restrict ${alice}`);
 });
+
+test.each([
+  ["the same key", alice, undefined],
+  ["another key", bob, "created"],
+])(
+  "reports a revocation only if a key step's successor lacks its key, for a file with %s",
+  async (_, content, revokes) => {
+    await apply(step("a", "authorized_key", { user: userInfo().username, key: alice }));
+    const { plan, failed } = await embedded.apply(step("b", "file", { content }));
+    expect(failed, formatDiagnosticEvents(embedded.events)).toEqual([]);
+    const removal = plan.changes.find(({ decision }) => decision.action === "delete")!;
+    expect(getRevocation(removal.decision)).toBe(revokes);
+    expect(read()).toBe(content);
+  },
+);

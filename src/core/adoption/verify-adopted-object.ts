@@ -2,7 +2,7 @@
  * @module Fails the apply if the plan adopts an existing object, such as a database, that has since disappeared.
  * Silently creating an empty replacement would hide the data loss.
  */
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -23,22 +23,22 @@ export const plansAdoption = (decision: Decision | undefined): boolean =>
   decision?.found !== undefined && (decision.action === "create" || decision.action === "update");
 
 /**
- * Verifies at apply time that the existing object that the plan adopts is still on the host. Resource types without
- * `on_remove`, such as `command`, are skipped because they have nothing to adopt.
- * @throws InstanceFailure if the object is missing
+ * Checks at apply time whether the object that the plan adopts has vanished from the host. Resource types without
+ * `on_remove`, such as `command`, have nothing to adopt.
  */
-export function assertAdoptable(kind: StepKind, desired: PlainObject, found: ReadResult<unknown>): void {
+export function isMissingObject(kind: StepKind, desired: PlainObject, found: ReadResult<unknown>): boolean {
   // Read failures are reported by the resource implementation, so they are ignored here.
-  if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
-  if (isOnHost(kind, found, desired)) return;
-  throw new InstanceFailure(
-    errorDiagnostic(
-      "adoption-object-not-found",
-      "Missing object to adopt",
-      `Conn3x planned to adopt the existing ${kind.name} ${formatId(kind, desired)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
-    ),
-  );
+  if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return false;
+  return !isOnHost(kind, found, desired);
 }
+
+/** Returns the error for an object that has vanished since its adoption was planned. */
+export const missingObjectError = (kind: StepKind, desired: PlainObject): Diagnostic =>
+  errorDiagnostic(
+    "adoption-object-not-found",
+    "Missing object to adopt",
+    `Conn3x planned to adopt the existing ${kind.name} ${formatId(kind, desired)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
+  );
 
 /**
  * Fails if only the final plan of a saved plan has found the file for a secret, and has planned to keep its owner.

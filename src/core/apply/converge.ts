@@ -1,9 +1,9 @@
 /** @module Brings a managed object, such as a file or package, into its desired state and verifies the result. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Claim } from "../../model/claim.ts";
+import { addsFilePart, type Claim } from "../../model/claim.ts";
 import { listDirectories, ownObject } from "../../model/created-keys.ts";
-import { includesKey, type Key } from "../../model/key.ts";
+import { getFileKey, includesKey, type Key } from "../../model/key.ts";
 import type { FileWrites, ReadResult } from "../../resources/framework/fact-query.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults, withoutUndefined } from "../../resources/framework/hook-requests.ts";
@@ -20,7 +20,12 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
-import { assertAdoptable, assertPlannedRecipient, plansAdoption } from "../adoption/verify-adopted-object.ts";
+import {
+  assertPlannedRecipient,
+  isMissingObject,
+  missingObjectError,
+  plansAdoption,
+} from "../adoption/verify-adopted-object.ts";
 import { requestCopies } from "../copies/request-copies.ts";
 import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
 import { refuseExposure } from "../exposure/file-exposure.ts";
@@ -28,7 +33,7 @@ import { readStepExposure } from "../exposure/plan-exposure.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { getUpdateOwnership, isWrittenByAnother, leavesPriorObject } from "../ownership/get-ownership.ts";
-import { getHostRecord } from "../ownership/step-scope.ts";
+import { getHostRecord, listClaimsOnHost } from "../ownership/step-scope.ts";
 import { type CheckedPath, checkPaths } from "../path-rule/check-paths.ts";
 import { enforcePathRule } from "../path-rule/enforce-path-rule.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -207,7 +212,9 @@ function assertMayChange(work: DecodedStep, desired: PlainObject, found: ReadRes
   if (request.decision?.onboarding?.outcome === "required")
     throw new InstanceFailure(outdatedOnboardingError(kind, desired));
   const isAdoption = plansAdoption(request.decision) && work.isCreate;
-  if (isAdoption && !writesChangedFile(work)) assertAdoptable(kind, desired, found);
+  if (!isAdoption || !isMissingObject(kind, desired, found)) return;
+  if (writesChangedFile(work) || followsRemovedEntry(work)) return;
+  throw new InstanceFailure(missingObjectError(kind, desired));
 }
 
 /** Plain OpenTofu has no review of the plan, but another step may have applied the previous object in this run. */
@@ -232,6 +239,16 @@ export function writesChangedFile(work: DecodedStep): boolean {
     const changed = stage === "applied" ? planned : prior;
     return changed !== undefined && lockKey({ ...work, kind }, plainObject(changed)) === key;
   });
+}
+
+/** Checks whether this run has removed an entry from the step's file. The lock of a key step does not name that file. */
+function followsRemovedEntry(work: DecodedStep): boolean {
+  const files = work.listClaims().flatMap(({ key, edit }) => (edit === undefined ? [] : [getFileKey(key)]));
+  const isInFile = (claim: Claim) => addsFilePart(claim) && includesKey(files, getFileKey(claim.key));
+  return getHostRecord(work).instances.some(
+    ({ stage, prior, kind }) =>
+      stage === "deleted" && listClaimsOnHost({ ...work, kind }, prior).some(isInFile),
+  );
 }
 
 /**
