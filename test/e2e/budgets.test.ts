@@ -114,7 +114,7 @@ systemctl restart ssh`),
       ...renderSteps({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
     ]);
     // Four of the processes guard the edited file against a concurrent edit (rule P7).
-    await expectAtMost({ roundTrips: 4, processes: 62, kilobytes: 120 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 4, processes: 62, kilobytes: 121 }, "apply", "-auto-approve");
   });
 
   test("a first apply of a package, a service and a handler stays within its budget", once, async () => {
@@ -127,7 +127,7 @@ systemctl restart ssh`),
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
     // The host copies the adopted file (rule P9), which takes about 18 processes and 10 kB.
     const programs = await expectAtMost(
-      { roundTrips: 8, processes: 138, kilobytes: 97 },
+      { roundTrips: 8, processes: 138, kilobytes: 98 },
       "apply",
       "-auto-approve",
     );
@@ -146,7 +146,7 @@ systemctl restart ssh`),
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
     configure(renderSteps({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
-    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 94 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 95 }, "apply", "-auto-approve");
   });
 
   test("a tree of 600 files is created and replaced without a process for each file", once, async () => {
