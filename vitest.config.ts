@@ -34,8 +34,8 @@ const isolatedTests = testsIn("test/integration/isolated", "test/integration/hos
 
 const labTier = {
   ...common,
-  // A lab test uses less than half a core, because it waits for its hosts. Each worker has its own lab.
-  maxWorkers: 5,
+  // A lab test uses a little more than half a core, because it also waits for its hosts. Each worker has its own lab.
+  maxWorkers: 4,
   sequence: { groupOrder: 1 },
   testTimeout: 120_000,
   hookTimeout: 180_000,

@@ -11,7 +11,7 @@ const table = JSON.parse(readSource(tableFile));
 /** Returns the recorded seconds of a file, or a typical value for a new file. */
 export const getDuration = (file) => table[file] ?? (isIn(file, tiers.unit) ? 1 : 60);
 
-/** Estimates the seconds that files add to a run on two cores, where the lab has three workers and other tiers have two. */
+/** Estimates the seconds that files add to a run on two cores, which are enough for three lab tests or two others at full speed. */
 export const estimateSeconds = (files) =>
   files.reduce(
     (sum, file) => sum + getDuration(file) / (isIn(file, [...tiers.engines, ...tiers.lab]) ? 3 : 2),
