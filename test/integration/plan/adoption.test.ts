@@ -176,9 +176,13 @@ test("reports an adoption in JSON and in the apply summary", async () => {
     reason: "taken_over",
     found: "different",
   });
-  expect((await circuit.apply(file())).text).toBe(
-    "\nApply complete! 1 of 1 host changed. 1 adopted and updated.\n",
-  );
+  expect((await circuit.apply(file())).text.replace(/\d{8}T\d{6}Z-\w{6}/, "ID")).toBe(`
+Copies of replaced content:
+  h1  ID  ${circuit.path("there")}
+To get one back, run "conn3x copies ID -out DIR".
+
+Apply complete! 1 of 1 host changed. 1 adopted and updated.
+`);
 });
 
 test.each([
