@@ -10,20 +10,23 @@ ci describe || exit
 case " $* " in *" --help "* | *" --list "* | *" --status "*) exit ;; esac
 [ "$EUID" -eq 0 ] || { echo ".ci/run installs programs and starts lab hosts, so it must run as root." >&2 && exit 1; }
 
+# All runs on a machine share the ordinary user's checkout. The run that makes a snapshot holds the lock for it.
+exec {lock}>/run/conn3x-ci.lock
+if [ -z "${CONN3X_TEST_IN_SNAPSHOT-}" ]; then
+  flock --nonblock "$lock" || { echo "Another .ci/run or a benchmark is in progress on this machine. Stop it, or wait until it has ended." >&2 && exit 1; }
+  snapshot=$(ci snapshot)
+  if [ -n "$snapshot" ]; then
+    # The names of a lab depend on this path, so the next snapshot removes the hosts that a stopped run has left.
+    copy=/var/cache/conn3x-ci/snapshot
+    snapshot=$(git rev-parse --verify "$snapshot^{commit}") && rm -rf "$copy" && git clone -q --no-checkout . "$copy" &&
+      git -C "$copy" checkout -q "$snapshot" && CONN3X_TEST_IN_SNAPSHOT=1 nice "$copy/.ci/run" "$@" {lock}>&-
+    exit
+  fi
+fi
+
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 chmod 755 "$scratch"
-
-snapshot=$(ci snapshot)
-if [ -n "$snapshot" ] && [ -z "${CONN3X_TEST_IN_SNAPSHOT-}" ]; then
-  snapshot=$(git rev-parse --verify "$snapshot^{commit}") && git clone -q --no-checkout . "$scratch/snapshot" &&
-    git -C "$scratch/snapshot" checkout -q "$snapshot" && CONN3X_TEST_IN_SNAPSHOT=1 nice "$scratch/snapshot/.ci/run" "$@"
-  exit
-fi
-
-# All runs on a machine share the ordinary user's checkout.
-exec {lock}>/run/conn3x-ci.lock
-flock --nonblock "$lock" || { echo "Another .ci/run or a benchmark is in progress on this machine. Stop it, or wait until it has ended." >&2 && exit 1; }
 
 if [ -z "$(git status --porcelain)" ]; then
   CONN3X_TEST_RESULTS=$CONN3X_TEST_MEMORY/$EPOCHSECONDS-$commit
