@@ -20,5 +20,5 @@ test("every kind has a case, or a reason for having none", () => {
 defineLossControl(stage);
 contentSuite(
   stage,
-  contentCases.filter(({ needsLab }) => !needsLab),
+  contentCases.filter(({ needsLab, needsEngines }) => !needsLab && !needsEngines),
 );

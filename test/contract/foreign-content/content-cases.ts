@@ -22,10 +22,14 @@ export interface ContentCase {
   readonly staysInPlace?: string;
   /** Whether to also run the scenarios that store the marked object in the state, which few kinds handle differently. */
   readonly isStored?: true;
+  /** The only scenarios to run, for a kind whose applies are slow. */
+  readonly scenarios?: readonly string[];
   /** Whether the step manages secrets. Such a file is copied only when it is adopted, so that passwords do not pile up. */
   readonly hasSecrets?: true;
   /** Whether the case needs a lab host instead of a local directory. */
   readonly needsLab?: true;
+  /** Whether the case needs the lab host that has Compose 2 and a Podman with quadlets. */
+  readonly needsEngines?: true;
 }
 
 /** Adds to a lifecycle case of the kind, which `life` selects by its title. The default is the first case. */
@@ -257,10 +261,27 @@ const definitions: Readonly<Record<BuiltInKindName, readonly CaseDefinition[] | 
   mysql_user: database,
   mysql_grant: database,
 
-  container: `${untested}: only a quadlet is a file, and it needs Debian 13`,
+  container: [
+    {
+      title: "as a quadlet",
+      needsEngines: true,
+      prepare: () => "podman image exists localhost/web:1 || podman import /run/image.tar localhost/web:1",
+      overrides: () => ({ engine: "podman", quadlet: true, volumes: ["data:/data"] }),
+      plant: append("/etc/containers/systemd/life.container"),
+      cleanUp: "cd /etc/containers/systemd; rm -f life.* other.*; systemctl daemon-reload",
+    },
+  ],
   container_network: engineObject,
   container_volume: engineObject,
-  compose: `${untested}: Compose 2 needs Debian 13`,
+  compose: [
+    {
+      needsEngines: true,
+      plant: (root, mark) =>
+        `mkdir -p ${root}/life; cd ${root}/life; [ -f compose.yaml ] || echo 'services: { web: { image: a } }' >compose.yaml; echo '# ${mark}' >>compose.yaml`,
+      scenarios: ["adoption", "edit", "removal"],
+      cleanUp: "docker rm -f life-web-1 other-web-1",
+    },
+  ],
 
   command: runsCode,
   custom: runsCode,

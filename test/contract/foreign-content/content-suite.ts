@@ -58,12 +58,12 @@ const storedScenarios: Readonly<Record<string, Scenario>> = {
   ]),
 };
 
-const listScenarios = ({ hasSecrets, isStored }: ContentCase) =>
+const listScenarios = ({ hasSecrets, isStored, scenarios }: ContentCase) =>
   Object.entries({
     ...adoptionScenarios,
     ...(!hasSecrets && laterScenarios),
     ...(isStored && storedScenarios),
-  });
+  }).filter(([name]) => scenarios?.includes(name) ?? true);
 
 export interface ContentHost extends ContractHost {
   /** The directories outside a case's own in which its objects can be. */

@@ -1,5 +1,8 @@
-/** Runs the shared suites for `compose`, which needs Debian 13 for Compose 2. */
+/** Runs the shared suites for `compose`, and the content suite for quadlets. Both need Debian 13. */
+
 import { beforeAll } from "vitest";
+import { contentCases } from "../../contract/foreign-content/content-cases.ts";
+import { contentSuite } from "../../contract/foreign-content/content-suite.ts";
 import { installCompose } from "../../support/lab/compose.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { defineDiagnosticCases } from "../diagnostics/diagnostic-cases.ts";
@@ -16,7 +19,11 @@ describeLab("compose", { timeout: 300_000 }, () => {
     await lab.hosts[0].must(`engines=docker\n${installCompose}`);
   }, 500_000);
 
-  labContractSuite(lab, import.meta.filename);
+  const stage = labContractSuite(lab, import.meta.filename);
+  contentSuite(
+    () => ({ ...stage(), directories: ["/etc/containers"], store: "/var/lib/conn3x-copies" }),
+    contentCases.filter(({ needsEngines }) => needsEngines),
+  );
   defineRemovalTests(lab, composeCases);
 
   triggers("compose", "invalid-compose-file", {
