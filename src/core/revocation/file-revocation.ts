@@ -27,8 +27,9 @@ import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import { editFailureRefusal, writeText } from "../../resources/framework/text/write.ts";
 import { createGrantMatcher, getGrantKey, isGrantKey, type Statement } from "../../resources/index.ts";
 import { decideRemoval, type RemovalEvidence } from "../../revision/decide-removal.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import type { Value } from "../../values/value.ts";
+import { isNull, type Value } from "../../values/value.ts";
 import { readLocalFile } from "../claims/list-claims.ts";
 import { getOwnerRevision, type RecordedInstance } from "../ownership/host-owners.ts";
 import { getHostRecord, type StepScope } from "../ownership/step-scope.ts";
@@ -167,14 +168,24 @@ export function findRecordedGrants(
   const realNames = scope.context.names.of(getHostIdentity(scope.session));
   // The plan has recorded an instance whose `when` was unknown as if it stayed.
   const isItself = (instance: RecordedInstance) =>
-    getOwnerRevision(instance.prior) === getOwnerRevision(prior);
+    [instance.prior, instance.planned].some((one) => getOwnerRevision(one) === getOwnerRevision(prior));
   // A kind that revokes access itself has claims for the comparison with its own steps.
   const isCompared = ({ kind }: RecordedInstance) =>
     kind !== scope.kind || kind.removal?.revokes === undefined;
-  const remaining = getHostRecord(scope)
-    .instances.filter((instance) => isCompared(instance) && !isItself(instance))
+  const remaining = omitAppliedPlans(getHostRecord(scope).instances)
+    .filter((instance) => isCompared(instance) && !isItself(instance))
     .map(({ kind, planned }) => ({ type: kind.type, planned, realNames }));
   return findKeptGrants(files, realNames, remaining);
+}
+
+/** Drops the plan of each creation that has been applied since. Only the result has the revision that identifies its instance. */
+function omitAppliedPlans(instances: readonly RecordedInstance[]): readonly RecordedInstance[] {
+  const getName = ({ kind, planned }: RecordedInstance) =>
+    `${kind.type} ${getFields(planned)?.get("id")?.data}`;
+  const creations = instances.filter(({ prior }) => isNull(prior));
+  const applied = new Set(creations.filter(({ stage }) => stage !== "planned").map(getName));
+  const outdated = new Set(creations.filter((one) => one.stage === "planned" && applied.has(getName(one))));
+  return instances.filter((instance) => !outdated.has(instance));
 }
 
 /** Returns the kept grants that belong in other files, and that none of these files has yet. */
