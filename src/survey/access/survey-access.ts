@@ -80,7 +80,9 @@ export async function surveyAccess(
   );
   if (isSearch)
     return {
-      routes: keyRoutes.filter(({ detail }) => fingerprints.includes(detail)).map(withExpiry),
+      routes: keyRoutes
+        .filter(({ detail: fingerprint }) => fingerprints.includes(fingerprint))
+        .map(withExpiry),
       unlisted: keySources,
     };
   const passwords = listPasswords(facts)
