@@ -26,8 +26,14 @@ const common = {
   expect: { poll: { timeout: 10_000 } },
 };
 
-// The first hook that needs a program also bundles it.
-const withoutHosts = { ...common, testTimeout: 40_000, hookTimeout: 60_000 };
+const withoutHosts = {
+  ...common,
+  // Many tests wait for a child process, so the core that Vitest leaves free by default would be idle.
+  maxWorkers: "100%",
+  testTimeout: 40_000,
+  // The first hook that needs a program also bundles it.
+  hookTimeout: 60_000,
+};
 
 /** Tests that mock a module, change V8's flags or measure the memory of their process. Each of these files runs in a new process. */
 const isolatedTests = testsIn("test/integration/isolated", "test/integration/hostile-servers");
@@ -100,8 +106,6 @@ export default defineConfig({
   test: {
     globalSetup: ["test/support/bundles.ts"],
     reporters: ["default", ...(process.env.CONN3X_TEST_JOB ? ["./scripts/ci/results.mjs"] : [])],
-    // Many tests wait for a child process, so the core that Vitest leaves free by default would be idle.
-    maxWorkers: "100%",
     // `npm run coverage`. It measures only code that runs in the test process, not the bundles that tests start.
     coverage: {
       provider: "v8",
