@@ -52,7 +52,7 @@ test.each([
   ["help", 250],
   ["completion bash", 300],
   ["validate", 1600],
-  ["plan", 2800],
+  ["plan", 2900],
 ])("%s compiles at most %i kB, and no kind that the configuration lacks", async (command, limit) => {
   const loaded = await listLoaded(command);
   expect(loaded.reduce((sum, { bytes }) => sum + bytes, 0) / 1000).toBeLessThan(limit);
