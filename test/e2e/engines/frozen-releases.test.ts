@@ -101,8 +101,10 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
 
   test("a destroy removes the objects and the records that the release has created", async () => {
     await run(0, "destroy", "-auto-approve");
-    expect(
-      await must("find /srv/shop /etc/cron.d/cleanup /var/lib/conn3x* ! -type d 2>/dev/null; true"),
-    ).toBe("");
+    const places = "/srv/shop /etc/cron.d/cleanup /var/lib/conn3x*";
+    expect(await must(`find ${places} ! -type d ! -path '*/conn3x-copies/*' 2>/dev/null; true`)).toBe("");
+    // The only copy is that of the manual edit, which the restore had brought back.
+    const copies = await must("cat /var/lib/conn3x-copies/*Z-?????? 2>/dev/null; true");
+    expect(copies).toBe(release === developmentBuild ? "" : "edited\n");
   });
 });
