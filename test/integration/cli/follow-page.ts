@@ -11,6 +11,8 @@ export interface PageEnvironment {
   readonly section?: string | undefined;
   /** The second-level heading at which the execution ends. */
   readonly until?: string | undefined;
+  /** The second-level heading of a section that is left to another test. */
+  readonly except?: string | undefined;
   readonly directory: string;
   /**
    * Replaces the hosts and paths on the page with the test's hosts and paths. It is applied to files, commands and
@@ -26,10 +28,11 @@ export interface PageEnvironment {
 /** Executes the page at the given path, relative to `docs`, and returns the number of commands that were run. */
 export async function followPage(
   page: string,
-  { section, until, directory, ours, run, programs }: PageEnvironment,
+  { section, until, except, directory, ours, run, programs }: PageEnvironment,
 ): Promise<number> {
   const all = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
-  const whole = all.split(`\n## ${until}\n`)[0]!;
+  const parts = all.split(`\n## ${until}\n`)[0]!.split(/^(?=## )/m);
+  const whole = parts.filter((part) => !part.startsWith(`## ${except}\n`)).join("");
   const text =
     section === undefined ? whole : whole.split(/^## /m).find((part) => part.startsWith(`${section}\n`));
   if (text === undefined) throw new Error(`${page} has no section "${section}".`);

@@ -55,6 +55,7 @@ interface Guide {
   readonly part?: { readonly page: string; readonly section: string };
   /** The heading of the first section that needs a lab host, and that another test follows. */
   readonly until?: string;
+  readonly except?: string;
   /** The expected exit status of each command. */
   readonly statuses: readonly number[];
   /** Creates the files that the guide assumes, in the configuration directory and under the host's root. */
@@ -96,6 +97,8 @@ const guides: readonly Guide[] = [
   {
     name: "existing-hosts",
     until: "Move from a scan to modules",
+    // test/engines/cli/copies.test.ts runs this section, whose commands need the ID of the copy.
+    except: "Get back a file that an apply replaced",
     statuses: [0, 0, 0, 0],
     prepare(_, hostRoot) {
       write(join(hostRoot, "etc/shop/app.conf"), "workers = 2\n");
@@ -152,6 +155,7 @@ test.each(guides)("the commands in the guide $name print the documented output",
   await followPage(`guides/${guide.part?.page ?? guide.name}.md`, {
     section: guide.part?.section,
     until: guide.until,
+    except: guide.except,
     directory,
     ours: (text) =>
       text
