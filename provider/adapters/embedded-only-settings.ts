@@ -1,7 +1,7 @@
 /** @module Refuses the changes that only the embedded engine can apply as their step's settings demand. */
 import { findSharedRun, separateRunsError } from "../../src/core/index.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../src/host/login/index.ts";
+import { getDeclaredRoute } from "../../src/host/login/index.ts";
 import { valueKey } from "../../src/values/value-lookup-key.ts";
 import type { PlanCheck } from "./plan-check.ts";
 
@@ -15,7 +15,7 @@ export function createSettingsCheck(): PlanCheck {
     if (shared !== undefined) {
       const run = runs.getOrInsertComputed(shared.run, () => ({ hosts: new Set(), isNeeded: false }));
       run.isNeeded ||= changesHost;
-      run.hosts.add(shared.host ?? getHostIdentity(ssh));
+      run.hosts.add(shared.host ?? getDeclaredRoute(ssh));
       if (run.hosts.size > 1 && run.isNeeded)
         return separateRunsError("OpenTofu and Terraform apply each host separately", "without -engine");
     }
@@ -23,7 +23,7 @@ export function createSettingsCheck(): PlanCheck {
     if (ignoresErrors)
       return refuse("ignore_errors", "OpenTofu and Terraform skip all later steps if this step fails");
     if (sequence === undefined) return undefined;
-    const key = `${sequence} ${getHostIdentity(ssh)}`;
+    const key = `${sequence} ${getDeclaredRoute(ssh)}`;
     const configKey = valueKey(config);
     return first.getOrInsert(key, configKey) === configKey
       ? undefined

@@ -23,7 +23,7 @@ import {
   reviewPlan,
 } from "../../src/core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../src/host/login/index.ts";
+import { getDeclaredRoute } from "../../src/host/login/index.ts";
 import { wasSkipped } from "../../src/revision/skipped-instances.ts";
 import { getFields, getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
@@ -208,4 +208,4 @@ function warnAboutDataLoss(change: Change): readonly Diagnostic[] {
 
 /** Returns a key that identifies an object by its type, ID and host. Other settings do not affect the key. */
 const hostObjectKey = (type: string, object: Value): string =>
-  JSON.stringify([type, getPath(object, at("id"))?.data, getHostIdentity(getPath(object, at("ssh")))]);
+  JSON.stringify([type, getPath(object, at("id"))?.data, getDeclaredRoute(getPath(object, at("ssh")))]);

@@ -2,27 +2,29 @@
  * @module Refuses a plan with changes on both an available host and one that is down or frozen. After the failure on the
  * latter, OpenTofu and Terraform would skip the later steps and handlers on all hosts.
  */
+
 import { isConnectionFailure, type Provider, unavailableHostError } from "../../src/core/index.ts";
-import { getHostIdentity, getSshBlock } from "../../src/host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../src/host/login/index.ts";
+import type { DeclaredRoute } from "../../src/values/host-identifiers.ts";
 import { isNull } from "../../src/values/value.ts";
 import { isApplyCommand } from "./engine-command.ts";
 import { withPlanCheck } from "./plan-check.ts";
 
 export function withUnavailableHostCheck(provider: Provider): Provider {
   // The plan of a deletion does not connect, so only its refresh shows that the host is down.
-  const unread = new Set<string | undefined>();
+  const unread = new Set<DeclaredRoute | undefined>();
   const readResource: Provider["readResource"] = async (request) => {
     const response = await provider.readResource(request);
     if (response.diagnostics.some(isConnectionFailure))
-      unread.add(getHostIdentity(getSshBlock(request.current)));
+      unread.add(getDeclaredRoute(getSshBlock(request.current)));
     return response;
   };
   return withPlanCheck({ ...provider, readResource }, isApplyCommand, () => {
-    const unavailable = new Map<string, "frozen" | "down">();
-    const available = new Set<string | undefined>();
+    const unavailable = new Map<DeclaredRoute, "frozen" | "down">();
+    const available = new Set<DeclaredRoute | undefined>();
     return async ({ ssh, planned, unseen, changesHost }) => {
       if (!changesHost) return undefined;
-      const host = getHostIdentity(ssh);
+      const host = getDeclaredRoute(ssh);
       const isDown = unseen || (isNull(planned) && unread.has(host));
       if (host === undefined) {
         available.add(host);

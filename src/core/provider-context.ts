@@ -4,11 +4,12 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../diagnostics/internal-error.ts";
 import type { LoginSettingsProblem } from "../host/login/index.ts";
-import { hasUnknownSecret } from "../host/login/index.ts";
+import { getRoute, hasUnknownSecret } from "../host/login/index.ts";
 import { HostError, type ReadOnlySession, type SessionPool } from "../host/ssh/index.ts";
 import type { FinalCheck } from "../resources/framework/execution-hooks.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import type { GuardedPaths } from "../resources/index.ts";
+import type { Route } from "../values/host-identifiers.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { CachedResults } from "./caching/cached-results.ts";
@@ -54,7 +55,7 @@ export interface ProviderContext {
   /** See `src/core/objects/object-peers.ts`. */
   readonly peers: Map<string, ObjectPeer>;
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
-  readonly guardedPaths: Map<string, Map<ReadOnlySession, Promise<GuardedPaths>>>;
+  readonly guardedPaths: Map<Route, Map<ReadOnlySession, Promise<GuardedPaths>>>;
   readonly writes: HostWriteGate;
   readonly restarts: RestartTracker;
   /** The checks that steps have requested for the end of the apply, by host and script. */
@@ -81,10 +82,7 @@ export interface ProviderContext {
   /** The Ansible projects of the current plan or apply. They outlast a step, because a playbook may write into its project. */
   readonly ansibleScans: AnsibleScans;
   /** The directories that hold prefetched content on the hosts, by instance address (rule X14). */
-  readonly prefetches: Map<
-    string,
-    { readonly directory: string; readonly host: string; readonly id: string }
-  >;
+  readonly prefetches: Map<string, { readonly directory: string; readonly host: Route; readonly id: string }>;
 }
 
 /**
@@ -121,6 +119,12 @@ export function findSession(context: ProviderContext, block: Value | undefined):
     if (error instanceof InstanceFailure) return undefined;
     throw error;
   }
+}
+
+/** Returns the route of the session for an `ssh` block, or undefined if its settings are unknown or invalid. */
+export function findRoute(context: ProviderContext, block: Value | undefined): Route | undefined {
+  const session = findSession(context, block);
+  return session && getRoute(session);
 }
 
 function resolveSession(

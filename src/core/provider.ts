@@ -18,6 +18,7 @@ import type { DriftMode } from "../revision/drift-policy.ts";
 import type { IdleReason } from "../revision/forecast.ts";
 import type { Decision, DependencyChange } from "../revision/plan-decision.ts";
 import type { FileCopy } from "../values/file-copy.ts";
+import type { HostName } from "../values/host-identifiers.ts";
 import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
 import type { ReportEntry } from "../values/report-entry.ts";
@@ -78,7 +79,7 @@ export interface ReadRequest {
   /** The configured `ssh` block, if it is known. It is used to log in instead of the stored block. */
   readonly login?: Value;
   /** The name of the instance's host, which only the embedded engine can send. */
-  readonly host?: string | undefined;
+  readonly host?: HostName | undefined;
   /**
    * The paths in `current` that are marked sensitive, beyond those declared in the schema. OpenTofu and Terraform do
    * not send this information.

@@ -2,6 +2,7 @@
  * @module Defines diagnostics, the errors and warnings that every layer uses to report a problem, its location and its
  * remedy.
  */
+import type { HostName } from "../values/host-identifiers.ts";
 import type { Path } from "../values/path.ts";
 import type { FailureCause } from "./failure-cause.ts";
 import { formatHostList } from "./name-list.ts";
@@ -51,7 +52,7 @@ export interface Diagnostic {
    */
   readonly stepName?: string;
   /** The name of the affected host, such as `web1`. */
-  readonly host?: string;
+  readonly host?: HostName;
   /** The key of the object that a warning of a refresh blames. The warning is dropped if another step manages it. */
   readonly key?: readonly string[];
   /** The time at which the problem ends by itself, such as the expiry of a freeze, in RFC 3339 format. */

@@ -1,4 +1,5 @@
 /** @module Indexes the claims of the steps on one host. The other modules of this folder query the index. */
+import type { HostName } from "../values/host-identifiers.ts";
 import { type Claim, expandEntries } from "./claim.ts";
 import { containsKey, getFileKey, getObjectKey, getRelativePath, type Key } from "./key.ts";
 
@@ -19,7 +20,7 @@ export interface StepOrder {
   /** All resources that are applied before the step. */
   readonly predecessors: { readonly length: number; includes(resource: string): boolean };
   /** The name of the step's host. With `run_on`, it is not the machine that the step changes. */
-  readonly host?: string | undefined;
+  readonly host?: HostName | undefined;
   /** Among the steps with the same `host`, those with a lower rank run first (rule X13). */
   readonly circuitRank?: number | undefined;
 }

@@ -5,6 +5,7 @@
 
 import type { Key } from "../model/key.ts";
 import type { Reach } from "../model/transition.ts";
+import type { MachineKey } from "../values/host-identifiers.ts";
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { FileDiff } from "./file-diff.ts";
@@ -197,11 +198,11 @@ export interface Decision {
   /** Set if a local user controls the object, so that a failure only stops the instances that refer to this one (rule X6). */
   readonly isIsolated?: true;
   /** Identifies the running machine at all of its addresses, if the plan has queried it and may need it (rule C26). */
-  readonly machine?: string;
+  readonly machine?: MachineKey;
   /** Set for a deletion if the machine at the stored address has not reported its identity (rule C26). */
   readonly isUnidentified?: true;
   /** Identifies a machine across reboots. It is read for a creation, and comes from the state if {@link isUnidentified} is set. */
-  readonly installation?: string;
+  readonly installation?: MachineKey;
   /** Set if the last change of the step was restored after its handler failed (rule C24). That explains its drift. */
   readonly isRestored?: true;
   /** The findings on whether a handler runs. Read them with `decideHandlerRun`. */

@@ -1,5 +1,7 @@
 /** @module Formats the names of steps and handlers for plans, progress lines and diagnostics. */
+
 import { withKey } from "./address.ts";
+import type { HostName } from "./host-identifiers.ts";
 
 /**
  * Identifies a resource instance by its step, its host and the enclosing `circuit` block. For a plain OpenTofu
@@ -12,7 +14,7 @@ export interface StepIdentity {
   readonly member?: string | undefined;
   /** The instance's key in the step's `for_each`, if the step has one. */
   readonly ownKey?: string | undefined;
-  readonly host?: string | undefined;
+  readonly host?: HostName | undefined;
   /**
    * True for a handler that has the same name as a step. Output then adds `(handler)` to the name to distinguish the
    * two.

@@ -4,7 +4,7 @@
  */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { getKeyPath } from "../../model/key.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
@@ -24,7 +24,7 @@ export function lockKey({ context, session, kind }: StepScope, object: PlainObje
   const key = isLoop ? `loop ${object.loop_lock}` : kind.occupies.lock?.(toObjectRequest(kind, object));
   if (key === undefined) return undefined;
   // Use the canonical path, because symbolic links can give one file several paths.
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   return `${host} ${removeExtraSlashes(context.names.resolve(host, key))}`;
 }
 
@@ -41,7 +41,7 @@ export function withStepLocks<T>(
   const paths = steps
     .flatMap(([{ kind }, , claims]) => (kind.occupies.lock ? selectPathClaims(claims) : []))
     .flatMap(({ key, role }) => (role === "needs" ? [] : getKeyPath(key)!));
-  const toKey = (path: string) => `${getHostIdentity(session)} ${path}`;
+  const toKey = (path: string) => `${getRoute(session)} ${path}`;
   const keys = [...steps.flatMap(([scope, object]) => lockKey(scope, object) ?? []), ...paths.map(toKey)];
   return context.locks.withLock(keys, work, paths.flatMap(withAncestors).map(toKey));
 }

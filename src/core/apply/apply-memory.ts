@@ -1,4 +1,5 @@
 /** @module The data with which one provider continues the apply of another. See `resume-apply.ts`. */
+import type { Route } from "../../values/host-identifiers.ts";
 import type { Value } from "../../values/value.ts";
 import type { HostRestartHistory } from "../handlers/restart-tracker.ts";
 import type { HostDeliveries } from "../later-edits/host-deliveries.ts";
@@ -6,13 +7,13 @@ import type { RestoreProgress } from "../restore/restore-progress.ts";
 
 /** The records of an apply that cannot be derived from the state. They consist of plain data, maps and sets. */
 export interface ApplyMemory {
-  readonly changeCounters: ReadonlyMap<string, number>;
-  readonly restarts: ReadonlyMap<string, HostRestartHistory>;
+  readonly changeCounters: ReadonlyMap<Route, number>;
+  readonly restarts: ReadonlyMap<Route, HostRestartHistory>;
   /** The progress of each handler that has any, by host and directory. */
-  readonly restores: ReadonlyMap<string, readonly (readonly [string, RestoreProgress])[]>;
-  readonly lastingChanges: ReadonlyMap<string, string>;
-  readonly deliveries: ReadonlyMap<string, HostDeliveries>;
-  readonly hostsWithNewKeys: ReadonlySet<string>;
+  readonly restores: ReadonlyMap<Route, readonly (readonly [string, RestoreProgress])[]>;
+  readonly lastingChanges: ReadonlyMap<Route, string>;
+  readonly deliveries: ReadonlyMap<Route, HostDeliveries>;
+  readonly hostsWithNewKeys: ReadonlySet<Route>;
   readonly supersededRevisions: ReadonlySet<unknown>;
 }
 

@@ -1,6 +1,6 @@
 /** @module Decodes the request to create or update a step, once for everything that the apply does with it. */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { withSensitiveSettings } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -105,7 +105,7 @@ export function getDesiredSettings(
 function createClaimLister(scope: StepScope, planned: Value): DecodedStep["listClaims"] {
   const built: { readonly inputs: readonly unknown[]; readonly claims: readonly Claim[] }[] = [];
   return (facts, wasCreated) => {
-    const inputs = [facts, wasCreated, scope.context.names.version(getHostIdentity(scope.session))];
+    const inputs = [facts, wasCreated, scope.context.names.version(getRoute(scope.session))];
     const known = built.find((one) => one.inputs.every((input, i) => input === inputs[i]));
     if (known !== undefined) return known.claims;
     const claims = listClaimsOnHost(scope, planned, { facts, wasCreated });

@@ -1,7 +1,7 @@
 /** @module Runs the checks that steps have requested for the end of the apply, when all handlers have run. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { queryHost } from "../hosts/query-host.ts";
@@ -25,7 +25,7 @@ export function requestFinalCheck(
   if (check === undefined) return;
   const host = request.instance?.host ?? session.login.host;
   const address = request.instance?.address;
-  context.finalChecks.set(`${getHostIdentity(session)}\n${check.script.text}`, {
+  context.finalChecks.set(`${getRoute(session)}\n${check.script.text}`, {
     check,
     session,
     host,

@@ -1,6 +1,6 @@
 /** @module Manages the directory on a host that holds a step's prefetched content (rule X14). */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { sweepFunction } from "../../host/shell/temporary-files.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
@@ -24,7 +24,7 @@ export async function createPrefetchDirectory(work: HostChange): Promise<string>
   const [response] = await performOperations(getHousekeepingWriter(work.session), [create], { done: 0 });
   const directory = response!.stdout.toString();
   const id = String(getFields(work.request.planned)!.get("id")!.data);
-  work.context.prefetches.set(getKey(work), { directory, id, host: getHostIdentity(work.session) });
+  work.context.prefetches.set(getKey(work), { directory, id, host: getRoute(work.session) });
   return directory;
 }
 
@@ -32,7 +32,7 @@ export async function createPrefetchDirectory(work: HostChange): Promise<string>
 export const listPrefetchDirectories = ({ context, session }: HostChange): ReadonlyMap<string, string> =>
   new Map(
     [...context.prefetches.values()]
-      .filter(({ host }) => host === getHostIdentity(session))
+      .filter(({ host }) => host === getRoute(session))
       .map(({ id, directory }) => [id, directory]),
   );
 

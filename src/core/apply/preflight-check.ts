@@ -7,7 +7,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
@@ -30,7 +30,7 @@ export async function assertUnchangedSincePlan(scope: StepScope, request: ApplyR
 }
 
 async function compareWithPlan({ context, session, kind }: StepScope, request: ApplyRequest): Promise<void> {
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   assertWritesAllowed(context.writes.refusal(host));
   const { prior, planned, checked = false, plannedPrivate } = request;
   if (checked || isNull(prior) || context.writes.hasBegun(host)) return;

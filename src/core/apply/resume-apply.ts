@@ -4,7 +4,7 @@
  * not restart a service that a step has just started.
  */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -116,5 +116,5 @@ function recordApplied(
     { context, session, kind },
     { prior: nullValue(state.type), planned: state, data, stage: "applied" },
   );
-  context.writes.begin(getHostIdentity(session));
+  context.writes.begin(getRoute(session));
 }

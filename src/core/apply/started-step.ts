@@ -1,6 +1,6 @@
 /** @module Reads the state of a host before a step changes it. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { Key } from "../../model/key.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { plansAdoption } from "../adoption/verify-adopted-object.ts";
@@ -28,7 +28,7 @@ export interface StartedStep extends DecodedStep {
  */
 export async function startStep(step: DecodedStep): Promise<StartedStep> {
   const { context, session, request } = step;
-  const changeCount = context.writes.changeCount(getHostIdentity(session));
+  const changeCount = context.writes.changeCount(getRoute(session));
   const reading = readBeforeApply(step);
   prefetchRunningCommands(session, step.kind);
   const mayCreateDirectories =

@@ -1,6 +1,6 @@
 /** @module Builds the response of a step that has succeeded, and records its result for later steps and handlers. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -99,8 +99,7 @@ function getIdleReason({ idle, outcome }: ConvergeResult): ApplyResponse["idle"]
 
 function recordServiceStart(step: StartedStep, { facts: after }: ConvergeResult): void {
   const start = findServiceStart(step, after);
-  if (start !== undefined)
-    step.context.restarts.recordStart(getHostIdentity(step.session), start, step.changeCount);
+  if (start !== undefined) step.context.restarts.recordStart(getRoute(step.session), start, step.changeCount);
 }
 
 /** Writes the record of a step that gets a new revision without an operation, because an earlier step may have made its change. */
@@ -108,7 +107,7 @@ async function recordIndirectChange(step: DecodedStep): Promise<void> {
   const { context, session } = step;
   const mayBeChanged = step.isCreate
     ? writesChangedFile(step)
-    : context.writes.changeCount(getHostIdentity(session)) > 0;
+    : context.writes.changeCount(getRoute(session)) > 0;
   if (!mayBeChanged) return;
   const record = step.changeRecord.begin();
   if (record === undefined) return;

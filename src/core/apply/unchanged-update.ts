@@ -1,6 +1,6 @@
 /** @module Decides whether an update has left its object unchanged, so that the step keeps its revision (rule C5). */
 
-import { getHostIdentity, getSshBlock, mayBeClone } from "../../host/login/index.ts";
+import { getRoute, getSshBlock, mayBeClone } from "../../host/login/index.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
@@ -51,7 +51,7 @@ async function mayBeChangedByEarlierStep(
   { context, session, kind, request, desired, data }: DecodedStep,
   state: Value,
 ): Promise<boolean> {
-  if (context.writes.changeCount(getHostIdentity(session)) === 0) return false;
+  if (context.writes.changeCount(getRoute(session)) === 0) return false;
   const prior = getFields(request.prior)!;
   const current = getFields(state)!;
   const differs = attributeEntries(kind.schema).some(([name, { observed, volatile }]) => {

@@ -1,6 +1,6 @@
 /** @module Gives out the sessions that can write to a host. The rest of the core has only read-only sessions. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { formatLogLine, type ReadOnlySession, type Session } from "../../host/ssh/index.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { expireCopies } from "../copies/expire-copies.ts";
@@ -22,7 +22,7 @@ export async function changeHost<T>(
   isCounted = true,
 ): Promise<T> {
   const { context, session } = changes[0]!;
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   const refusal = context.writes.begin(host);
   if (refusal !== undefined) throw new InstanceFailure(refusal);
   const plain = getHousekeepingWriter(session);

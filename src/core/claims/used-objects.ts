@@ -6,7 +6,7 @@ import { containsKey, startsWithPath } from "../../model/key.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Value } from "../../values/value.ts";
 import { listCovers, mayCover } from "../covers/list-covers.ts";
-import { findHost, getExtent, isEnabledObject } from "../forecast/instance-transition.ts";
+import { findDeclaredRoute, getExtent, isEnabledObject } from "../forecast/instance-transition.ts";
 
 /**
  * Returns a pair for each instance that uses the object of another one, such as a container and its network, or a file and
@@ -17,32 +17,36 @@ export function findUsedObjects<I extends { readonly type: string; readonly obje
   instances: readonly I[],
 ): readonly (readonly [user: I, owner: I])[] {
   const enabled = instances.filter(({ object }) => isEnabledObject(object));
-  return [...Map.groupBy(enabled, ({ type, object }) => findHost(type, object)).values()].flatMap((local) => {
-    if (!local.some(({ type }) => mayBeUsed(type) || mayCover(type))) return [];
-    const steps = local.map((instance) => ({
-      instance,
-      ...getExtent(instance.type, instance.object, {}),
-      covers: mayCover(instance.type) ? listCovers(instance.type, instance.object) : [],
-      isCertain: true,
-      isChanging: true,
-    }));
-    const model = new HostModel(steps.filter(({ instance }) => mayBeUsed(instance.type)));
-    const mounts = steps.filter(({ covers }) => covers.length > 0);
-    const listOwners = ({ claims }: (typeof steps)[number]) => [
-      ...claims
-        .filter(
-          ({ key, role }) => !startsWithPath(key) && (role === "needs" || role === "creates-if-missing"),
-        )
-        .flatMap(({ key }) => model.at(key))
-        .flatMap(({ step, claim }) => (claim.role === "sets" && isOnObject(claim) ? step : [])),
-      ...mounts.filter(({ covers }) => covers.some((one) => claims.some(({ key }) => containsKey(one, key)))),
-    ];
-    return steps.flatMap((user) =>
-      listOwners(user)
-        .filter((owner) => !listOwners(owner).includes(user))
-        .map((owner) => [user.instance, owner.instance] as const),
-    );
-  });
+  return [...Map.groupBy(enabled, ({ type, object }) => findDeclaredRoute(type, object)).values()].flatMap(
+    (local) => {
+      if (!local.some(({ type }) => mayBeUsed(type) || mayCover(type))) return [];
+      const steps = local.map((instance) => ({
+        instance,
+        ...getExtent(instance.type, instance.object, {}),
+        covers: mayCover(instance.type) ? listCovers(instance.type, instance.object) : [],
+        isCertain: true,
+        isChanging: true,
+      }));
+      const model = new HostModel(steps.filter(({ instance }) => mayBeUsed(instance.type)));
+      const mounts = steps.filter(({ covers }) => covers.length > 0);
+      const listOwners = ({ claims }: (typeof steps)[number]) => [
+        ...claims
+          .filter(
+            ({ key, role }) => !startsWithPath(key) && (role === "needs" || role === "creates-if-missing"),
+          )
+          .flatMap(({ key }) => model.at(key))
+          .flatMap(({ step, claim }) => (claim.role === "sets" && isOnObject(claim) ? step : [])),
+        ...mounts.filter(({ covers }) =>
+          covers.some((one) => claims.some(({ key }) => containsKey(one, key))),
+        ),
+      ];
+      return steps.flatMap((user) =>
+        listOwners(user)
+          .filter((owner) => !listOwners(owner).includes(user))
+          .map((owner) => [user.instance, owner.instance] as const),
+      );
+    },
+  );
 }
 
 function mayBeUsed(type: string): boolean {

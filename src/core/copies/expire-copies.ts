@@ -1,6 +1,6 @@
 /** @module Deletes a host's old copies along with the first change of a run, whether or not the run makes new ones. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { buildCopyExpiry } from "../../host/shell/copies/copy-request.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { HostChange } from "../change/host-change.ts";
@@ -11,7 +11,7 @@ export function expireCopies(
   writer: Pick<Session, "runBeforeNextChange">,
 ): void {
   const limits = context.configured.now.copyLimits;
-  const { sessionsWithExpiry } = context.plannedChanges.on(getHostIdentity(session));
+  const { sessionsWithExpiry } = context.plannedChanges.on(getRoute(session));
   if (limits === undefined || sessionsWithExpiry.has(session)) return;
   sessionsWithExpiry.add(session);
   writer.runBeforeNextChange?.(buildCopyExpiry(limits));

@@ -1,6 +1,6 @@
 /** @module Finds the files that hold a managed secret. They are copied only for an adoption, so that old passwords do not pile up. */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { secretEditMarker } from "../../resources/framework/later-edits.ts";
 import { listWrittenFiles, secretContentFlag } from "../../resources/framework/text/file-content.ts";
@@ -59,7 +59,7 @@ const hasSecretFlag = (object: Value): boolean =>
 function sharesSecretFile(scope: StepScope, { prior, planned }: StepRequest): boolean {
   const { context, kind, session } = scope;
   if (kind.secretFile === undefined) return false;
-  const resolve = (path: string) => removeExtraSlashes(context.names.resolve(getHostIdentity(session), path));
+  const resolve = (path: string) => removeExtraSlashes(context.names.resolve(getRoute(session), path));
   const paths = [prior, planned]
     .flatMap((object) => [...listWrittenFiles(kind.schema, object), ...listSourcePaths(kind, object)])
     .map(resolve);

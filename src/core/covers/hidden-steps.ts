@@ -5,14 +5,14 @@ import { findCoveringKey } from "../../model/covers.ts";
 import { precedes } from "../../model/host-model.ts";
 import { getKeyPath, getProperty, includesKey } from "../../model/key.ts";
 import { displayName, stepName } from "../../values/step-name.ts";
-import { findHost, toApply } from "../forecast/instance-transition.ts";
+import { findDeclaredRoute, toApply } from "../forecast/instance-transition.ts";
 import type { Change } from "../review/change.ts";
 
 /** Returns a warning for each such step. A step that only creates the mount point loses nothing. */
 export function findHiddenSteps(changes: readonly Change[]): readonly Diagnostic[] {
   const mounts = changes.filter((one) => one.decision.covers).map(toApply);
   if (mounts.length === 0) return [];
-  const byHost = Map.groupBy(changes, ({ type, after }) => findHost(type, after));
+  const byHost = Map.groupBy(changes, ({ type, after }) => findDeclaredRoute(type, after));
   return mounts.flatMap((mount) =>
     byHost.get(mount.host)!.flatMap((change) => {
       const step = toApply(change);

@@ -22,7 +22,7 @@ import { listClaims } from "../claims/list-claims.ts";
 import {
   appliesObject,
   deletesObject,
-  findHost,
+  findDeclaredRoute,
   isEnabledObject,
   type PlacedChange,
   toApply,
@@ -57,7 +57,8 @@ export function findPendingCover(
     if (unmounts(change)) covers.push(...listCovers(change.type, change.before));
   }
   for (const { type, object } of removals) {
-    if (findHost(type, object) === findHost(kind.type, planned)) covers.push(...listCovers(type, object));
+    if (findDeclaredRoute(type, object) === findDeclaredRoute(kind.type, planned))
+      covers.push(...listCovers(type, object));
   }
   const key = findCoveringKey(covers, listClaims(kind, planned));
   return key && getKeyPath(key);

@@ -9,7 +9,7 @@ import { precedes } from "../../model/host-model.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
-import { deletesObject, findHost, getExtent, getOrder } from "../forecast/instance-transition.ts";
+import { deletesObject, findDeclaredRoute, getExtent, getOrder } from "../forecast/instance-transition.ts";
 import { getHostRecord, listClaimsOnHost, type StepScope } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -22,12 +22,12 @@ const changesInPlace = ({ decision }: Change): boolean => getScheduledAction(dec
 export function findStepBelow(mount: Change, changes: readonly Change[]): Change | undefined {
   if (!mayCover(mount.type) || !changesInPlace(mount) || !deletesObject(mount)) return undefined;
   const covers = listCovers(mount.type, mount.before);
-  const host = findHost(mount.type, mount.before);
+  const host = findDeclaredRoute(mount.type, mount.before);
   return changes.find((step) => {
     const object = changesInPlace(step) ? step.before : step.after;
     return (
       precedes({ order: getOrder(mount) }, { order: getOrder(step) }) &&
-      findHost(step.type, object) === host &&
+      findDeclaredRoute(step.type, object) === host &&
       findCoveringKey(covers, getExtent(step.type, object, { realNames: step.realNames }).claims)
     );
   });

@@ -28,7 +28,7 @@ import type { Change } from "../review/change.ts";
 import type { Verdict } from "../review/verdict.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { findHost } from "./instance-transition.ts";
+import { findDeclaredRoute } from "./instance-transition.ts";
 
 /** Checks whether an update leaves its previous object to another step. */
 const leavesPrior = ({ retainedBy, retention }: Verdict): boolean =>
@@ -168,7 +168,7 @@ function locateEdit<C extends Change & Verdict>(change: C, value: Value) {
   const object = plainObject(value);
   const path = kind.occupies.editedFile!(toObjectRequest(kind, object));
   const current = change.currentFiles![path];
-  const host = findHost(change.type, value);
+  const host = findDeclaredRoute(change.type, value);
   if (current === undefined || host === undefined) return [];
   const file = `${removeExtraSlashes(change.realNames?.[path] ?? path)} ${host}`;
   return [{ change, kind, object, file, current }];

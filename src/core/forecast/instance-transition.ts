@@ -1,6 +1,6 @@
 /** @module Converts the planned change of an instance to the transitions of the host model. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../host/login/index.ts";
 import { hasFileType } from "../../model/claim.ts";
 import { startsWithPath } from "../../model/key.ts";
 import type { Reach, Transition } from "../../model/transition.ts";
@@ -13,6 +13,7 @@ import { isUpToDate } from "../../revision/forecast.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import { hasUnknownCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import type { DeclaredRoute } from "../../values/host-identifiers.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isManagedPath } from "../../values/schema/attribute-flags.ts";
@@ -33,12 +34,12 @@ export type PlacedChange = PlannedObjectChange &
 export interface InstanceTransition<C = Change> extends Transition {
   readonly change: C;
   /** It is undefined if the host is unknown, or if the resource belongs to another provider. */
-  readonly host: string | undefined;
+  readonly host: DeclaredRoute | undefined;
 }
 
-/** Returns the key of the host of an object. See {@link InstanceTransition.host}. */
-export const findHost = (type: string, object: Value): string | undefined =>
-  kinds.has(type) ? getHostIdentity(getFields(object)?.get("ssh")) : undefined;
+/** Returns the route that an object states. See {@link InstanceTransition.host}. */
+export const findDeclaredRoute = (type: string, object: Value): DeclaredRoute | undefined =>
+  kinds.has(type) ? getDeclaredRoute(getSshBlock(object)) : undefined;
 
 /** Returns the transition that creates or updates the planned object of a change. */
 export function toApply<C extends PlacedChange>(change: C): InstanceTransition<C> {
@@ -52,7 +53,7 @@ export function toApply<C extends PlacedChange>(change: C): InstanceTransition<C
   return {
     change,
     claims,
-    host: findHost(type, after),
+    host: findDeclaredRoute(type, after),
     order: getOrder(change),
     stored: decision.action === "none" ? claims : getExtent(type, before, { realNames }).claims,
     reach: decision.reach ?? reach,
@@ -73,7 +74,7 @@ export function toRemoval<C extends PlacedChange>(change: C): InstanceTransition
     change,
     stored,
     claims: [],
-    host: findHost(type, before),
+    host: findDeclaredRoute(type, before),
     // A step that is disabled in place removes its object at its own position. Any other deletion comes first or last.
     order: getScheduledAction(decision) === "update" ? getOrder(change) : undefined,
     runsFirst: isDeletedFirst(change),
@@ -106,7 +107,8 @@ export function getExtent(
   const hasUnknownPath = [...getFields(object)!].some(
     ([name, value]) => isUnknown(value) && (name === "id" || isManagedPath(kind.schema.attributes[name])),
   );
-  if (hasUnknownPath || findHost(type, object) === undefined) return { claims, reach: unlimitedReach };
+  if (hasUnknownPath || findDeclaredRoute(type, object) === undefined)
+    return { claims, reach: unlimitedReach };
   if (kind.occupies.reach !== "paths")
     return { claims, reach: getDeclaredReach(kind, plainObject(object), prior, undefined) ?? unlimitedReach };
   // The other claims of such a kind only compare its steps with each other.

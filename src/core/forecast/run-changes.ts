@@ -5,16 +5,17 @@ import { precedes } from "../../model/host-model.ts";
 import type { Key } from "../../model/key.ts";
 import type { Containment } from "../../model/transition.ts";
 import { isWrite, listObjects } from "../../model/transition.ts";
+import type { DeclaredRoute } from "../../values/host-identifiers.ts";
 import type { InstanceTransition } from "./instance-transition.ts";
 
 /** The transitions of a plan, indexed by host and by resource. */
 export class RunChanges {
-  readonly #byHost = new Map<string | undefined, HostChanges<InstanceTransition>>();
+  readonly #byHost = new Map<DeclaredRoute | undefined, HostChanges<InstanceTransition>>();
   /** The transitions without a known host, which count for every host. */
   readonly #anywhere: InstanceTransition[] = [];
-  readonly #changedHosts = new Set<string | undefined>();
+  readonly #changedHosts = new Set<DeclaredRoute | undefined>();
   /** The hosts on which each resource makes each of its distinct changes. */
-  readonly #byResource = new Map<string, Map<string, Set<string | undefined>>>();
+  readonly #byResource = new Map<string, Map<string, Set<DeclaredRoute | undefined>>>();
 
   constructor(transitions: Iterable<InstanceTransition>) {
     for (const transition of transitions) this.add(transition);
@@ -25,7 +26,7 @@ export class RunChanges {
     return this.#changedHosts.size;
   }
 
-  on(host: string | undefined): HostChanges<InstanceTransition> {
+  on(host: DeclaredRoute | undefined): HostChanges<InstanceTransition> {
     return this.#byHost.getOrInsertComputed(host, () => new HostChanges(this.#anywhere));
   }
 

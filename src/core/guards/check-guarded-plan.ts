@@ -1,7 +1,7 @@
 /** @module Reports in a plan how a step affects the objects that logins and the boot depend on. */
 
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -172,7 +172,7 @@ async function checkOnHost(
   const hasOthers =
     mayFollow ||
     context.plannedChanges
-      .on(getHostIdentity(session))
+      .on(getRoute(session))
       .changes.hasOthers(`${kind.type} ${JSON.stringify(object.id)}`);
   // A step that is refused now can only be applied if an earlier step removes the cause.
   const isRefused = operations?.some((one) => one.do === "refuse") === true;

@@ -1,5 +1,5 @@
 /** @module Determines which guarded objects a step changes, from the paths that its kind declares or writes. */
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -110,7 +110,7 @@ export function listStepPaths(
   object: PlainObject,
   operations: readonly Operation[],
 ): readonly string[] {
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   const paths = new Set<string>();
   const add = (path: string): void => {
     if (!path.startsWith("/")) return;

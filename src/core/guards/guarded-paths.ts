@@ -1,7 +1,7 @@
 /** @module Locates the files of the guarded objects on a host. */
 
 import { posix } from "node:path";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { conventionalHome } from "../../resources/framework/accounts/settings.ts";
@@ -36,7 +36,7 @@ export function getGuardedPaths(
   session: ReadOnlySession,
   login: RunLogin | undefined,
 ): Promise<GuardedPaths> {
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   const sessions = guardedPaths.getOrInsertComputed(host, () => new Map());
   const known = sessions.getOrInsertComputed(session, () => discoverPaths(session, login));
   known.catch(() => sessions.delete(session));
@@ -45,7 +45,7 @@ export function getGuardedPaths(
 
 /** Discards the paths of a host. Call it after a change that can move them, such as a new `Include` or home directory. */
 export function forgetGuardedPaths({ guardedPaths }: ProviderContext, session: ReadOnlySession): void {
-  guardedPaths.delete(getHostIdentity(session));
+  guardedPaths.delete(getRoute(session));
 }
 
 async function discoverPaths(session: ReadOnlySession, login: RunLogin | undefined): Promise<GuardedPaths> {

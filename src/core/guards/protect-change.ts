@@ -4,7 +4,7 @@
  */
 
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { lines, type Script, script } from "../../host/shell/script.ts";
 import {
   beginUnconfirmedChange,
@@ -57,7 +57,7 @@ export const withRollbackLock = <T>(
   { context, session }: Pick<GuardedStep, "context" | "session">,
   task: () => Promise<T>,
 ): Promise<T> =>
-  context.locks.withLock(`${getHostIdentity(session)} ${rollbackDirectory}`, () =>
+  context.locks.withLock(`${getRoute(session)} ${rollbackDirectory}`, () =>
     session.access.holdConnection(task),
   );
 
@@ -127,7 +127,7 @@ async function modifyAndTest<T>(
     const otherPorts = ports.filter((port) => port !== getCurrentPort(session)).slice(0, maxOtherPorts);
     const refusal = await confirmOverNewLogin(session, pending, otherPorts, progress.note);
     if (refusal === undefined) return result;
-    const host = getHostIdentity(session);
+    const host = getRoute(session);
     if (!change.isMerged && onlyReplacesHostKey(change, inspected))
       context.machines.hostsWithNewKeys.add(host);
     const isExpected =

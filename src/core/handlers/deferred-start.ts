@@ -3,7 +3,7 @@
  * files would fail in every apply once those files have stopped the service.
  */
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -43,12 +43,12 @@ export async function deferStart(step: StartedStep, error: unknown): Promise<Con
   try {
     const after = await readAfterApply(step, desired);
     const start = after.state === "present" ? findServiceStart(step, after.facts) : undefined;
-    if (start && !precedesHandler) context.restarts.recordStart(getHostIdentity(session), start, Number.NaN);
+    if (start && !precedesHandler) context.restarts.recordStart(getRoute(session), start, Number.NaN);
     if (start === undefined || !precedesHandler) throw error;
     const { operations } = await decideOperations(step, after);
     if (operations.some((one) => one.do === "refuse")) throw error;
     const result = verifiedResult(step, { ...desired, [start.setting]: null }, [], after);
-    context.restarts.getDeferred(getHostIdentity(session)).add(start.serviceKey);
+    context.restarts.getDeferred(getRoute(session)).add(start.serviceKey);
     const detail = `${error.diagnostic.detail}\nLater steps may repair the service, so its last handler starts it instead.`;
     progress.note(warningDiagnostic("service-start-deferred", "Start of the service was deferred", detail));
     return result;
@@ -62,7 +62,7 @@ export function hasDeferredStart(context: ProviderContext, kind: Kind, planned: 
   if (kind.role !== "action" || kind.restarts === undefined) return false;
   const session = findSession(context, getSshBlock(planned));
   if (session === undefined) return false;
-  const deferred = context.restarts.hosts.get(getHostIdentity(session))?.deferred;
+  const deferred = context.restarts.hosts.get(getRoute(session))?.deferred;
   if (deferred === undefined || deferred.size === 0) return false;
   return deferred.has(kind.restarts(toObjectRequest(kind, plainObject(planned))).serviceKey);
 }

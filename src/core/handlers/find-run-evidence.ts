@@ -16,6 +16,7 @@ import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts"
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { isRequested } from "../../revision/plan-decision.ts";
 import { hasLiveCondition } from "../../revision/skipped-instances.ts";
+import type { DeclaredRoute } from "../../values/host-identifiers.ts";
 import { once } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
@@ -24,7 +25,7 @@ import { toModelStep } from "../claims/model-step.ts";
 import {
   appliesObject,
   deletesObject,
-  findHost,
+  findDeclaredRoute,
   isEnabledObject,
   toApply,
   toRemoval,
@@ -57,16 +58,16 @@ export function findRunEvidence<C extends Change>(
   const ending = new Set(findNotifiedByRemovals(changes, all));
   const handlers = Map.groupBy(
     changes.filter((change) => !found.has(change) && (ending.has(change) || listNeeds(change).length > 0)),
-    (change) => findHost(change.type, getHandlerObject(change)),
+    (change) => findDeclaredRoute(change.type, getHandlerObject(change)),
   );
   if (handlers.size === 0) return found;
   const declared = Map.groupBy(
     all.filter(({ after }) => !isNull(after)),
-    ({ type, after }) => findHost(type, after),
+    ({ type, after }) => findDeclaredRoute(type, after),
   );
   const removed = Map.groupBy(
     changes.filter((change) => removesObject(change) !== "no"),
-    ({ type, before }) => findHost(type, before),
+    ({ type, before }) => findDeclaredRoute(type, before),
   );
   for (const [host, local] of handlers) {
     if (host === undefined) continue;
@@ -90,10 +91,10 @@ export function findRunEvidence<C extends Change>(
  * an earlier step keeps stopped, because the apply does not see that step and would start the service.
  */
 export function createObstacleCheck(): (change: Change) => readonly Diagnostic[] {
-  const declared = new Map<string | undefined, Change[]>();
+  const declared = new Map<DeclaredRoute | undefined, Change[]>();
   return (change) => {
     if (isNull(change.after)) return [];
-    const host = findHost(change.type, change.after);
+    const host = findDeclaredRoute(change.type, change.after);
     const earlier = declared.getOrInsert(host, []);
     earlier.push(change);
     if (host === undefined || listNeeds(change).length === 0) return [];

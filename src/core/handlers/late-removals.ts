@@ -5,6 +5,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { markAsNotified, skippedRevision } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
@@ -13,13 +14,12 @@ import { isStringArray } from "../../values/json/json-tree.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull } from "../../values/value.ts";
 import { failureResponse, prependDiagnostics } from "../apply/apply-response.ts";
-import { findHost } from "../forecast/instance-transition.ts";
 import type { EngineWalk } from "../host-lifecycle/engine-walk.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
 import { identifyAction } from "../objects/work-identity.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest, ApplyResponse, ReadRequest, ReadResponse } from "../provider.ts";
-import type { ProviderContext } from "../provider-context.ts";
+import { findRoute, type ProviderContext, withoutConnecting } from "../provider-context.ts";
 import { decodePrivateField, encodePrivateField } from "../stored/private-data.ts";
 
 type Apply = (request: ApplyRequest) => Promise<ApplyResponse>;
@@ -101,10 +101,11 @@ export const withLateRemovals =
 
 /** A handler awaits the revisions that have left its triggers without being updated or deleted, and stores them. */
 async function applyAndRecord(
-  { walk, kinds }: ProviderContext,
+  context: ProviderContext,
   apply: Apply,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
+  const { walk, kinds } = context;
   const { type, prior, planned } = request;
   const { replaced } = getRecords(walk);
   const object = isNull(planned) ? prior : planned;
@@ -115,7 +116,7 @@ async function applyAndRecord(
   const awaited = selectAwaited(walk, request, isNull(prior) ? replaced.get(action) : stored);
   const response = await apply(request);
   if (isNull(planned) || hasErrors(response.diagnostics)) return response;
-  recordApplied(walk, request, awaited);
+  recordApplied(context, request, awaited);
   // The steps of a handler with `run_on` may be applied in other shards, whose changes this provider does not see.
   if (!awaited?.length || isDelegated(planned)) return response;
   const json = { ...decodePrivateField(response.private), awaited: [...new Set(awaited)] };
@@ -123,11 +124,12 @@ async function applyAndRecord(
 }
 
 /** Implements `Provider.recallHandler`. */
-export function recallHandler({ walk }: ProviderContext, request: ApplyRequest): void {
+export function recallHandler(context: ProviderContext, request: ApplyRequest): void {
   if (getMaintenancePhase(request.planned) !== undefined) return;
   const previous = request.lastRun ?? request.prior;
   const triggers = isNull(previous) ? undefined : listTriggers(previous);
-  recordApplied(walk, request, selectAwaited(walk, request, triggers));
+  const awaited = selectAwaited(context.walk, request, triggers);
+  withoutConnecting(context, () => recordApplied(context, request, awaited));
 }
 
 /** @param triggers the handler's old triggers, if they are known */
@@ -139,20 +141,22 @@ function selectAwaited(walk: EngineWalk, { planned }: ApplyRequest, triggers?: r
   );
 }
 
-function recordApplied(walk: EngineWalk, request: ApplyRequest, awaited?: readonly string[]): void {
+function recordApplied(context: ProviderContext, request: ApplyRequest, awaited?: readonly string[]): void {
   const handler = { request, deletions: 0, isNotified: false };
-  const { applied } = getRecords(walk);
-  for (const key of new Set(awaited ?? [findHost(request.type, request.planned)]))
+  const { applied } = getRecords(context.walk);
+  for (const key of new Set(awaited ?? [findRoute(context, getSshBlock(request.planned))]))
     applied.getOrInsert(key, []).push(handler);
 }
 
 /** If a handler fails, the instance stays in the state, so that the next refresh makes the handler pending. */
 async function deleteAndNotify(
-  { walk, writes, locks }: ProviderContext,
+  context: ProviderContext,
   apply: Apply,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
-  const host = findHost(request.type, request.prior) ?? "";
+  const { walk, writes, locks } = context;
+  const host = findRoute(context, request.login ?? getSshBlock(request.prior));
+  if (host === undefined) return apply(request);
   const { applied } = getRecords(walk);
   const handlers = [getOwnerRevision(request.prior), host].flatMap((key) => applied.get(key) ?? []);
   const changes = writes.changeCount(host);

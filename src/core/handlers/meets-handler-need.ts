@@ -5,7 +5,7 @@ import { isSameKey } from "../../model/key.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { listClaims } from "../claims/list-claims.ts";
-import { findHost } from "../forecast/instance-transition.ts";
+import { findDeclaredRoute } from "../forecast/instance-transition.ts";
 import type { Change } from "../review/change.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
@@ -17,7 +17,10 @@ type PlannedObject = Pick<Change, "type" | "after">;
  */
 export function meetsHandlerNeed(earlier: PlannedObject, handler: PlannedObject): boolean {
   const kind = kinds.get(earlier.type);
-  if (kind === undefined || findHost(earlier.type, earlier.after) !== findHost(handler.type, handler.after))
+  if (
+    kind === undefined ||
+    findDeclaredRoute(earlier.type, earlier.after) !== findDeclaredRoute(handler.type, handler.after)
+  )
     return false;
   const needed = listNeededValues(handler);
   const claims =

@@ -14,7 +14,7 @@ import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts"
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import { isNull } from "../../values/value.ts";
-import { findHost, toRemoval } from "../forecast/instance-transition.ts";
+import { findDeclaredRoute, toRemoval } from "../forecast/instance-transition.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { Change } from "../review/change.ts";
 import type { Verdict } from "../review/verdict.ts";
@@ -72,7 +72,7 @@ export function createMissedCommandCheck(): (change: Change) => readonly Diagnos
   const reported = new Set<string>();
   const deferred = new Map<unknown, Diagnostic[]>();
   const report = ([handler, step]: MissedRemoval): readonly Diagnostic[] => {
-    const host = findHost(handler.type, handler.before);
+    const host = findDeclaredRoute(handler.type, handler.before);
     const found = describeMissedCommand(handler, [step], true);
     const name = `${found[0]!.code} ${getEffect(handler)}`;
     if (reported.has(name)) return [];
@@ -91,7 +91,7 @@ export function createMissedCommandCheck(): (change: Change) => readonly Diagnos
     return triggers.filter((one) => removed.has(one)).map((one) => [change, removed.get(one)!]);
   };
   return (change) => {
-    const host = findHost(change.type, change.after);
+    const host = findDeclaredRoute(change.type, change.after);
     const due = managed.has(host) ? [] : (deferred.get(host) ?? []);
     managed.add(host);
     return [...due, ...pairUp(change).flatMap(report)];
@@ -110,7 +110,7 @@ function getEffect(change: Change): string | undefined {
   const object = getHandlerObject(change);
   const key =
     kind?.role === "action" ? kind.effectKey?.(toObjectRequest(kind, plainObject(object))) : undefined;
-  return key && `${change.subject.circuit} ${findHost(change.type, object)} ${key}`;
+  return key && `${change.subject.circuit} ${findDeclaredRoute(change.type, object)} ${key}`;
 }
 
 /** It never quotes the command, which may contain a secret. */

@@ -8,10 +8,16 @@ import { kinds } from "../../resources/index.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
+import type { DeclaredRoute } from "../../values/host-identifiers.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { toModelStep } from "../claims/model-step.ts";
-import { appliesObject, findHost, isEnabledObject, toRemoval } from "../forecast/instance-transition.ts";
+import {
+  appliesObject,
+  findDeclaredRoute,
+  isEnabledObject,
+  toRemoval,
+} from "../forecast/instance-transition.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
 import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
@@ -57,7 +63,7 @@ export function createLostRunCheck(
   waitForOtherPlans: () => Promise<void>,
   isHostListed: (ssh: Value | undefined) => boolean | undefined,
 ): (change: Change) => Promise<readonly Diagnostic[]> {
-  const byHost = new Map<string | undefined, Change[]>();
+  const byHost = new Map<DeclaredRoute | undefined, Change[]>();
   const ending = new Set<Change>();
   const configured = new Set<string | undefined>();
   let isWaiting = false;
@@ -98,7 +104,7 @@ export function createLostRunCheck(
   };
 }
 
-const getHost = memoize((change: Change) => findHost(change.type, getHandlerObject(change)));
+const getHost = memoize((change: Change) => findDeclaredRoute(change.type, getHandlerObject(change)));
 
 const listWithdrawnClaims = memoize((change: Change) =>
   isEnabledObject(change.after) ? [] : toRemoval(change).stored,

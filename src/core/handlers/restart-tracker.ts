@@ -2,7 +2,9 @@
  * @module Tracks service starts and restarts so that redundant handlers can be skipped. For example, there is no need
  * to reload nginx if it was just restarted and nothing on the host has changed since.
  */
+
 import type { ServiceRestart, ServiceStart } from "../../resources/framework/service-restart.ts";
+import type { Route } from "../../values/host-identifiers.ts";
 
 /** The record of service starts and restarts on each host. */
 export interface RestartTracker {
@@ -10,28 +12,28 @@ export interface RestartTracker {
    * Records that a handler has restarted or reloaded a service.
    * @param before the host's change counter before the action began
    */
-  recordRestart(host: string, renewal: ServiceRestart, before: number): void;
+  recordRestart(host: Route, renewal: ServiceRestart, before: number): void;
   /**
    * Checks whether a handler has nothing to do. That is the case for a reload if the service was restarted after the last
    * change to the host, and for any action if a step has started the whole service and verified it a moment ago.
    *
    * @param isFinal whether it is the final run of a handler (rule C22), for which a restart is enough too
    */
-  isRedundant(host: string, renewal: ServiceRestart | undefined, isFinal?: boolean): boolean;
+  isRedundant(host: Route, renewal: ServiceRestart | undefined, isFinal?: boolean): boolean;
   /**
    * Records that a step has started a stopped service.
    * @param before the host's change counter before the step read the service's status
    */
-  recordStart(host: string, start: ServiceStart, before: number): void;
+  recordStart(host: Route, start: ServiceStart, before: number): void;
   /**
    * Returns the details of the service's start if a step has just started it and nothing else has changed on the host
    * since. A restart may then be skipped.
    */
-  recentStart(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
+  recentStart(host: Route, renewal: ServiceRestart | undefined): ServiceStart | undefined;
   /** Returns the services whose start has failed, and is left to a handler (rule C25). The caller may change the set. */
-  getDeferred(host: string): Set<string>;
+  getDeferred(host: Route): Set<string>;
   /** The records by host. `resume-apply.ts` transfers them to another provider. */
-  readonly hosts: Map<string, HostRestartHistory>;
+  readonly hosts: Map<Route, HostRestartHistory>;
 }
 
 export interface HostRestartHistory {
@@ -56,11 +58,11 @@ const verificationValidMs = 1000;
  * @param now returns the time in milliseconds
  */
 export function createRestartTracker(
-  changeCount: (host: string) => number,
+  changeCount: (host: Route) => number,
   now: () => number = () => performance.now(),
 ): RestartTracker {
-  const hosts = new Map<string, HostRestartHistory>();
-  const getHost = (name: string): HostRestartHistory =>
+  const hosts = new Map<Route, HostRestartHistory>();
+  const getHost = (name: Route): HostRestartHistory =>
     hosts.getOrInsertComputed(name, () => ({
       renewed: new Map(),
       started: new Map(),

@@ -1,12 +1,13 @@
 /** @module Runs the action of a handler between its `check` and `verify` blocks. */
 
 import { appendDetail } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
 import type { ServiceRestart } from "../../resources/framework/service-restart.ts";
+import type { Route } from "../../values/host-identifiers.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { stepPath } from "../../values/step-name.ts";
 import type { Value } from "../../values/value.ts";
@@ -43,7 +44,7 @@ interface ActionOptions {
 /** One run of a handler on its host. */
 interface ActionRun extends HostChange, Required<Pick<ActionOptions, "settings" | "isFinal">> {
   readonly kind: ActionKind;
-  readonly host: string;
+  readonly host: Route;
   /** The service that the action restarts or reloads. A command has none. */
   readonly service: ServiceRestart | undefined;
   readonly restore: HandlerRestore;
@@ -82,7 +83,7 @@ export async function runAction(
 ): Promise<SkippedAction | undefined> {
   if (isSkippedInImage(kind, settings)) return skipped(imageObstacle.reason);
   const session = getSession(context, login);
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   assertWritesAllowed(context.writes.refusal(host));
   await assertNotFrozen(context, session);
   const service = kind.restarts?.(toObjectRequest(kind, settings));

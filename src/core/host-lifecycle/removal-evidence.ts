@@ -3,7 +3,8 @@
  * destroyed, so the only evidence is in the other requests for the same host.
  */
 
-import { getHostIdentity, getLoginName, getSshBlock } from "../../host/login/index.ts";
+import { getDeclaredRoute, getLoginName, getSshBlock } from "../../host/login/index.ts";
+import type { DeclaredRoute } from "../../values/host-identifiers.ts";
 import { getFields, getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
@@ -19,9 +20,9 @@ const maxOptionalWaits = 5;
 /** The requests of one plan or apply of an external engine. */
 export class RemovalEvidence {
   /** The configured values of `host_id`, for each host that has a planned object. */
-  readonly #hostIds = new Map<string | undefined, Set<string>>();
+  readonly #hostIds = new Map<DeclaredRoute | undefined, Set<string>>();
   /** The scopes by host, because separate module calls can give one name to different machines. */
-  readonly #scopes = new Map<string | undefined, RemovalScopes>();
+  readonly #scopes = new Map<DeclaredRoute | undefined, RemovalScopes>();
   /** The scopes of all hosts, for the steps with `run_on`. */
   readonly #allScopes = new RemovalScopes();
   readonly #created = new Set<string>();
@@ -38,8 +39,8 @@ export class RemovalEvidence {
   recordPlanned(prior: Value, planned: Value): void {
     const stored = getSshBlock(prior);
     const configured = getSshBlock(planned);
-    const from = getHostIdentity(stored);
-    const to = getHostIdentity(configured);
+    const from = getDeclaredRoute(stored);
+    const to = getDeclaredRoute(configured);
     // A circuit's host keeps its name at a new address. Any other instance may have moved to another host.
     const isSameHost =
       getLoginName(stored) !== undefined && getLoginName(stored) === getLoginName(configured);
@@ -73,7 +74,7 @@ export class RemovalEvidence {
 
   /** Checks whether a configured instance has been planned on the host of a stored object. */
   hasPlannedOnHost(prior: Value): boolean {
-    return this.#hostIds.has(getHostIdentity(getSshBlock(prior)));
+    return this.#hostIds.has(getDeclaredRoute(getSshBlock(prior)));
   }
 
   /** Records an object that the apply is about to create. */
@@ -83,7 +84,7 @@ export class RemovalEvidence {
 
   /** Returns the reason why a destroy that is being planned must leave its object alone, if there is one. */
   findKeepReason(type: string, prior: Value): "module_kept" | "host_replaced" | undefined {
-    const host = getHostIdentity(getSshBlock(prior));
+    const host = getDeclaredRoute(getSshBlock(prior));
     const scopes = isDelegated(prior) ? this.#allScopes : this.#getScopes(host);
     if (scopes.keeps(prior)) return "module_kept";
     // An apply only plans the destroys of `create_before_destroy`, each after its replacement. If no object has been
@@ -98,13 +99,13 @@ export class RemovalEvidence {
   /** Checks whether the configuration has only other values of `host_id` for the host of a stored object. */
   isOnReplacedMachine(prior: Value): boolean {
     const id = getHostId(prior);
-    const host = getHostIdentity(getSshBlock(prior));
+    const host = getDeclaredRoute(getSshBlock(prior));
     if (id === undefined || host === undefined) return false;
     const ids = this.#hostIds.get(host);
     return ids !== undefined && ids.size > 0 && !ids.has(id);
   }
 
-  #getScopes(host: string | undefined): RemovalScopes {
+  #getScopes(host: DeclaredRoute | undefined): RemovalScopes {
     return this.#scopes.getOrInsertComputed(host, () => new RemovalScopes());
   }
 }

@@ -1,7 +1,7 @@
 /** @module Reports frozen hosts, and refuses to change them under plain OpenTofu or Terraform (rule P8). */
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import { describeFreeze, type Freeze, freezePath } from "../../host/shell/freeze-file.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
@@ -49,7 +49,7 @@ export async function assertNotFrozen(
   { engine, machines, writes }: ProviderContext,
   session: ReadOnlySession,
 ): Promise<void> {
-  if (engine !== "standalone" || writes.hasBegun(getHostIdentity(session))) return;
+  if (engine !== "standalone" || writes.hasBegun(getRoute(session))) return;
   await machines.getId(session);
   const freeze = machines.freezes.get(session);
   if (freeze !== undefined)

@@ -1,5 +1,5 @@
 /** @module Passes the effects of a delivering step to the later steps that manage the same files. */
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -9,7 +9,7 @@ import type { HostDeliveries } from "./host-deliveries.ts";
 
 /** Returns the deliveries on a host, for reading or for recording. */
 export function getDeliveries({ plannedChanges }: ProviderContext, session: ReadOnlySession): HostDeliveries {
-  const record = plannedChanges.on(getHostIdentity(session));
+  const record = plannedChanges.on(getRoute(session));
   record.deliveries ??= {
     pending: new Set(),
     restoring: new Set(),

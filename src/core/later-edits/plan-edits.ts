@@ -1,6 +1,6 @@
 /** @module Accounts for later edits in the plans of the delivering step and of the editing steps. */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import {
   findOutdatedFiles,
@@ -102,6 +102,6 @@ export function editsDeliveredFile(
 ): boolean {
   if (!getPathTraits(kind.schema).amends || isNull(object)) return false;
   const session = findSession(context, getSshBlock(object));
-  const paths = session && context.plannedChanges.on(getHostIdentity(session)).deliveries?.[phase];
+  const paths = session && context.plannedChanges.on(getRoute(session)).deliveries?.[phase];
   return paths?.has(getStepPath(object) ?? "") === true;
 }

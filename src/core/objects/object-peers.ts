@@ -2,7 +2,7 @@
  * @module Passes the records of an instance to other instances that manage the same object, such as a renamed step.
  * The host alone does not show from which URL a file was downloaded, or which of its changes are later edits.
  */
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -11,7 +11,7 @@ import { at } from "../../values/path.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { findSession, type ProviderContext } from "../provider-context.ts";
+import { findRoute, type ProviderContext } from "../provider-context.ts";
 import type { ObjectPeer } from "../stored/object-peer.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 
@@ -34,8 +34,8 @@ function getPeerKey(context: ProviderContext, { type }: Kind, object: Value): st
   const fields = getFields(object);
   const id = fields?.get("id")?.data;
   if (typeof id !== "string" || wasSkipped(fields)) return undefined;
-  const session = findSession(context, getSshBlock(object));
-  return session && `${getHostIdentity(session)} ${type} ${id}`;
+  const route = findRoute(context, getSshBlock(object));
+  return route && `${route} ${type} ${id}`;
 }
 
 /** Records a refreshed, stored or applied instance. */

@@ -1,10 +1,11 @@
 /** @module Identifies the object of a step or the action of a handler, independently of their names (rule C21). */
 
-import { getEndpoint, getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getDeclaredRoute, getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { generatedSettings } from "../../revision/generated-settings.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
+import type { DeclaredMachine } from "../../values/host-identifiers.ts";
 import { getFields, getStringAt, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
@@ -71,12 +72,13 @@ export function identifyRun(name: string, step: Value): string | undefined {
 }
 
 /** Returns a string that is equal for objects with the same address, route, `host_id` and `host_key`, if these are known. */
-export function identifyMachine(object: Value | undefined): string | undefined {
+export function identifyMachine(object: Value | undefined): DeclaredMachine | undefined {
   const ssh = object && getSshBlock(object);
-  const route = getHostIdentity(ssh);
+  const route = getDeclaredRoute(ssh);
   if (route === undefined) return undefined;
   const ids = ["host_id", "host_key"].flatMap((name) => getFields(ssh!)?.get(name) ?? []);
-  return ids.every(isWhollyKnown) ? JSON.stringify([route, ...ids.map(toPlain)]) : undefined;
+  if (!ids.every(isWhollyKnown)) return undefined;
+  return JSON.stringify([route, ...ids.map(toPlain)]) as DeclaredMachine;
 }
 
 /** Splits the `step_address` of an object into its names and its `for_each` keys. Both are undefined if it has none. */

@@ -2,7 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { AnsibleTarget } from "../../host/ansible/run-ansible.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { AnsibleResult } from "../../host/shell/ansible-request.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
@@ -75,7 +75,7 @@ async function run(members: readonly RunMember[]): Promise<readonly MemberResult
   const [{ stopping, onTask, locks }] = members as [RunMember];
   const hidesOutput = members.some((member) => member.hidesOutput === true);
   const start = () => runAnsible(members, { stopping, onTask: hidesOutput ? undefined : onTask });
-  const keys = members.map(({ session }) => `${getHostIdentity(session)} ansible`);
+  const keys = members.map(({ session }) => `${getRoute(session)} ansible`);
   const results = await (locks === undefined ? start() : locks.withLock(keys, start));
   return results.map((result) => ({ ...result, hidesOutput }));
 }

@@ -1,6 +1,6 @@
 /** @module Applies `release` to the changes of a plan. */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { getConfiguredKey, isIdClaim } from "../../model/claim.ts";
 import { selectParts, selectUnclaimed } from "../../model/created-keys.ts";
@@ -112,7 +112,7 @@ function toDeclaredStep(change: Change): DeclaredStep {
 
 /** The name of the host also counts, so that an object still matches if its jump host changes in the same run. */
 const isOnSameHost = (stored: Change, other: Change): boolean =>
-  getHostIdentity(getSshBlock(stored.before)) === getHostIdentity(getSshBlock(other.after)) ||
+  getDeclaredRoute(getSshBlock(stored.before)) === getDeclaredRoute(getSshBlock(other.after)) ||
   (stored.subject.host !== undefined && stored.subject.host === other.subject.host);
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
@@ -33,7 +33,7 @@ function afterWriting(name: string, settings: PlainObject, names: RealNames = { 
   const planned = build({ revision: "new" });
   const data = { ...noPrivateData, created: [ownObject] };
   recordInstance(scope, { prior: nullValue(planned.type), planned, data, stage: "applied" });
-  context.names.record(getHostIdentity(session), names);
+  context.names.record(getRoute(session), names);
   return { scope, build };
 }
 

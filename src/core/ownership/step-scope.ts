@@ -1,6 +1,6 @@
 /** @module Connects one step to the record of its host. */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { listDirectories } from "../../model/created-keys.ts";
@@ -28,11 +28,11 @@ export interface StepScope {
 }
 
 export const getHostRecord = ({ context, session }: StepScope): HostRecord =>
-  context.plannedChanges.on(getHostIdentity(session));
+  context.plannedChanges.on(getRoute(session));
 
 /** Returns the current model of a step's host. */
 export const getOwners = (scope: StepScope): HostOwners =>
-  getHostRecord(scope).buildOwners(scope.context.names.of(getHostIdentity(scope.session)));
+  getHostRecord(scope).buildOwners(scope.context.names.of(getRoute(scope.session)));
 
 /** Returns the claims of an object, with all names that its host has reported so far. */
 export const listClaimsOnHost = (
@@ -40,7 +40,7 @@ export const listClaimsOnHost = (
   object: Value,
   options?: Pick<ClaimsOptions, "facts" | "wasCreated">,
 ): readonly Claim[] =>
-  listOwnerClaims(kind, object, { ...options, realNames: context.names.of(getHostIdentity(session)) });
+  listOwnerClaims(kind, object, { ...options, realNames: context.names.of(getRoute(session)) });
 
 /** Records what has happened to an instance. */
 export function recordInstance(scope: StepScope, instance: Omit<RecordedInstance, "kind">): void {
@@ -93,7 +93,7 @@ export function recordPlannedInstance(
   if (session === undefined) return;
   const scope = { context, session, kind };
   const stage = forgets ? "forgotten" : "planned";
-  const hasMoved = from !== undefined && to !== undefined && getHostIdentity(from) !== getHostIdentity(to);
+  const hasMoved = from !== undefined && to !== undefined && getRoute(from) !== getRoute(to);
   if (!hasMoved) {
     recordInstance(scope, { prior, planned, data, stage });
     return;

@@ -5,7 +5,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hasErrors, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import type { Reach } from "../../model/transition.ts";
@@ -163,7 +163,7 @@ async function inspectStep(step: CheckedStep) {
   const [found, machineWarning, file, isStock, ...needed] = await (lock
     ? context.locks.withLock([], read, [lock])
     : read());
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   await context.plannedChanges.on(host).changes.whenDecided();
   const resumed = isNew ? findResumedCreate(step) : undefined;
   return {
@@ -381,7 +381,7 @@ function predictAttributes(step: InspectedStep): Pick<PlanCheckResult, "planned"
   const isDeferred = (name: string) => step.defersFacts && kind.schema.attributes[name]?.changeable;
   // The final plan must repeat the first prediction, even if the host has changed since (rule A2).
   const repeated = context.plannedChanges.predicted(
-    getHostIdentity(session),
+    getRoute(session),
     isCreated ? instance : `${instance} ${JSON.stringify(step.stored?.revision)}`,
     current,
   );

@@ -1,6 +1,6 @@
 /** @module Passes the changes whose plans are complete to the steps and reads that are planned after them. */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Transition } from "../../model/transition.ts";
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
@@ -17,7 +17,7 @@ import type { CompletedChange } from "./earlier-changes.ts";
 /** Returns the changes that have been planned completely on the host of an object. */
 export function listCompletedChanges(context: ProviderContext, object: Value): CompletedChange[] {
   const session = findSession(context, getSshBlock(object));
-  return session ? context.plannedChanges.on(getHostIdentity(session)).changes.completed(context.walk) : [];
+  return session ? context.plannedChanges.on(getRoute(session)).changes.completed(context.walk) : [];
 }
 
 /** Records a change for the instances that are planned later. */

@@ -1,7 +1,7 @@
 /** @module Finds the changes that need an object that a hold keeps deleted or stopped, and that might undo that (rule D1). */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import { type Claim, getConfiguredKey, isOnObject } from "../../model/claim.ts";
 import { containsKey, isSameKey } from "../../model/key.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
@@ -28,7 +28,7 @@ export function checkHeldNeeds(
 ): Diagnostic | undefined {
   const session = isEnabledObject(planned) ? findSession(context, getSshBlock(planned)) : undefined;
   if (session === undefined) return undefined;
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   const { heldMissing, held: heldSteps } = context.plannedChanges.on(host);
   const change = { type: kind.type, decision, before: prior, after: planned };
   const unrepaired = kind.role === "action" ? heldSteps : [];

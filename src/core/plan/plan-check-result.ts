@@ -5,7 +5,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import { toPlanRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
@@ -97,7 +97,7 @@ export function getRunContext(
   { plannedChanges }: ProviderContext,
   session: ReadOnlySession,
 ): Pick<PlanContext, "plannedClaims" | "login"> {
-  const plannedClaims = plannedChanges.on(getHostIdentity(session)).changes.listClaims;
+  const plannedClaims = plannedChanges.on(getRoute(session)).changes.listClaims;
   const current = session.access.current();
   if (current === undefined) return { plannedClaims };
   const { become, becomeMethod, becomePassword, becomeUser } = session.login;
@@ -143,9 +143,9 @@ export async function checkRelatedObject(
   session: ReadOnlySession,
   { kind, object, evaluate, claims }: HostCheck,
 ): Promise<readonly Diagnostic[]> {
-  if (claims) plannedChanges.on(getHostIdentity(session)).changes.addClaims(() => claims);
+  if (claims) plannedChanges.on(getRoute(session)).changes.addClaims(() => claims);
   const found = await facts.read(session, kind, object, "plan_check");
   // Instances are planned concurrently, so the other instances have recorded their claims by the time the read
   // returns.
-  return evaluate(found, plannedChanges.on(getHostIdentity(session)).changes.listClaims);
+  return evaluate(found, plannedChanges.on(getRoute(session)).changes.listClaims);
 }

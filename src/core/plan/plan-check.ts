@@ -7,7 +7,7 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { toConfigRequest, withSensitiveSettings } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
@@ -72,7 +72,7 @@ export async function checkPlan(
       handleHostError(context, session, error),
     );
   }
-  const { changes } = context.plannedChanges.on(getHostIdentity(session));
+  const { changes } = context.plannedChanges.on(getRoute(session));
   const instance = getChangeKey(kind.type, object.id);
   changes.announce(instance);
   if (wasSkipped(getFields(planned)) || isSkippedInImage(kind, object)) return emptyCheckResult;

@@ -4,6 +4,8 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { isLiveRead, type Kind } from "../../resources/framework/kind.ts";
 import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
@@ -18,7 +20,6 @@ import { recordSecretFiles } from "../copies/secret-files.ts";
 import { findPendingCover, withoutHiddenObject } from "../covers/pending-cover.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { mayExpose } from "../exposure/plan-exposure.ts";
-import { findHost } from "../forecast/instance-transition.ts";
 import { withStoredPaths } from "../host-lifecycle/current-login.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
@@ -55,12 +56,12 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     const defersFacts = mustDeferFacts(context, request);
     const unchanged = defersFacts ? undefined : planUnchanged(context, kind, request);
     if (unchanged !== undefined) return unchanged;
-    const host = findHost(kind.type, request.config);
-    endDecision = host === undefined ? undefined : context.plannedChanges.on(host).changes.beginDecision();
+    const session = isNull(request.config) ? undefined : findSession(context, getSshBlock(request.config));
+    endDecision = session && context.plannedChanges.on(getRoute(session)).changes.beginDecision();
     const local: LocalFiles = isNull(request.config)
       ? noLocalFiles
       : await inspectLocalFiles(kind, request.config, context.ansibleScans, request.prior, () =>
-          startLogin(context, request),
+          startLogin(context, session, request),
         );
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
@@ -143,10 +144,12 @@ function findReasonToRepeat(
 }
 
 /** Starts to identify the host of a new instance, which the plan check will need. That check also reports any failure. */
-function startLogin(context: ProviderContext, { prior, config }: PlanRequest): void {
-  const fields = getFields(config)!;
-  if (!isNull(prior) || isSkippedByCondition(fields) !== false) return;
-  const session = findSession(context, fields.get("ssh"));
+function startLogin(
+  context: ProviderContext,
+  session: ReadOnlySession | undefined,
+  { prior, config }: PlanRequest,
+): void {
+  if (!isNull(prior) || isSkippedByCondition(getFields(config)!) !== false) return;
   if (session !== undefined && !context.machines.hasFailed(session)) void context.machines.getId(session);
 }
 

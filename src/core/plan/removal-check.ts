@@ -3,7 +3,7 @@
  * such as dependent packages.
  */
 
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { listDirectories } from "../../model/created-keys.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -153,7 +153,7 @@ const toRemovalRequest = (decision: Decision, prior: Value, planned: Value): Rem
 
 /** Returns the ownership for the checks of a removal, which must not report the loss of a grant that another step declares. */
 function getPlannedOwnership(scope: StepScope, prior: Value, data: PrivateData): Ownership {
-  const realNames = scope.context.names.of(getHostIdentity(scope.session));
+  const realNames = scope.context.names.of(getRoute(scope.session));
   const files = listGrantFiles(scope.kind, plainObject(lastApplied(prior, data)), { realNames });
   return getRemovalOwnership(scope, { prior, data, kept: findRecordedGrants(scope, prior, files) });
 }
@@ -242,7 +242,7 @@ async function checkAbsentState(
     kind.removal.asSettings({ prior: withDefaults(kind, stored), ownership }),
   );
   context.plannedChanges
-    .on(getHostIdentity(session))
+    .on(getRoute(session))
     .changes.addClaims(
       () => kind.occupies.claims?.({ ...toObjectRequest(kind, gone), realNames: undefined }) ?? [],
     );

@@ -1,7 +1,7 @@
 /** @module Applies a read, such as `stat`, by reading its host at the position of the step (rule L2). */
 
 import { errorDiagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { LiveReadKind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { boolValue, isUnknown, objectValue, unknownValue } from "../../values/value.ts";
@@ -43,7 +43,7 @@ export async function applyLiveRead(
 }
 
 const hasChangedHost = (context: ProviderContext, { planned }: ApplyRequest): boolean =>
-  context.writes.changeCount(getHostIdentity(getSession(context, getSshBlock(planned)))) > 0;
+  context.writes.changeCount(getRoute(getSession(context, getSshBlock(planned)))) > 0;
 
 const refutedError = errorDiagnostic(
   "host-changed-since-plan",

@@ -6,24 +6,25 @@ import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { type ReadResult, withRealNames } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import type { Route } from "../../values/host-identifiers.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** A per-host cache of canonical names, such as `/run/x` for `/var/run/x`. */
 export interface CanonicalNameCache {
-  record(host: string, names: RealNames | undefined): void;
+  record(host: Route, names: RealNames | undefined): void;
   /** Returns all canonical names for a host, keyed by the names that were queried. */
-  of(host: string): RealNames;
+  of(host: Route): RealNames;
   /** Returns a number that changes whenever the names of a host do. */
-  version(host: string): number;
+  version(host: Route): number;
   /** Returns the canonical form of a name on a host, or the name itself if no canonical form is known. */
-  resolve(host: string, name: string): string;
+  resolve(host: Route, name: string): string;
 }
 
 export function createCanonicalNames(): CanonicalNameCache {
-  const byHost = new Map<string, Record<string, string>>();
-  const versions = new Map<string, number>();
-  const version = (host: string) => versions.get(host) ?? 0;
-  const of = (host: string): RealNames => byHost.get(host) ?? {};
+  const byHost = new Map<Route, Record<string, string>>();
+  const versions = new Map<Route, number>();
+  const version = (host: Route) => versions.get(host) ?? 0;
+  const of = (host: Route): RealNames => byHost.get(host) ?? {};
   return {
     record(host, names) {
       if (names === undefined || Object.keys(names).every((name) => of(host)[name] === names[name])) return;

@@ -6,7 +6,7 @@
  */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import type { Script } from "../../host/shell/script.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import {
@@ -127,7 +127,7 @@ export function createFactReader(
     const recent = store?.take(session, getReadKey(type, subject));
     const complete = (found: ReadResult<F>): ReadResult<F> | Promise<ReadResult<F>> => {
       if (look === "refresh") store?.record(session, getReadKey(type, subject), found);
-      names.record(getHostIdentity(session), found.realNames);
+      names.record(getRoute(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
       const named = withHostIds({ settings, id: kind.occupies?.id }, object, found);
       if (named.state !== "present") return named;

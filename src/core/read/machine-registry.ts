@@ -6,12 +6,13 @@
 
 import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { listChangeRecords, parseChangeRecords } from "../../host/shell/change-records.ts";
 import { type Freeze, parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
 import { parseRestoreMarkers, type RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { raw, script, tidy } from "../../host/shell/script.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
+import type { MachineKey, Route } from "../../values/host-identifiers.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { MachineId } from "../stored/machine-id.ts";
 
@@ -41,7 +42,7 @@ export interface MachineRegistry {
   /** Returns the result of an earlier {@link getId}, or undefined if it has failed. It starts no query. */
   findId(session: ReadOnlySession): Promise<MachineId | undefined>;
   /** Returns `Decision.machine` for a session whose machine has been queried. It starts no query. */
-  findRunningId(session: ReadOnlySession): Promise<string | undefined>;
+  findRunningId(session: ReadOnlySession): Promise<MachineKey | undefined>;
   /** Checks whether any machine has responded at two addresses. */
   hasAliases(): boolean;
   /** Returns the change records that the effective user had when the machine was last identified. */
@@ -76,7 +77,7 @@ export interface MachineRegistry {
   /** Records that another query attempts privilege escalation, and reports its failure. */
   skipBecomeCheck(session: ReadOnlySession): void;
   /** The hosts whose SSH host key this run has replaced. */
-  readonly hostsWithNewKeys: Set<string>;
+  readonly hostsWithNewKeys: Set<Route>;
 }
 
 /**
@@ -110,7 +111,7 @@ export function createMachineRegistry(): MachineRegistry {
   /** The first session that was registered for each machine identity. */
   const known = new Map<string, ReadOnlySession>();
   /** The latest address at which each machine has responded, including the addresses that are only in the state. */
-  const addresses = new Map<string, string>();
+  const addresses = new Map<string, Route>();
   let hasAliases = false;
   const freezes = new Map<ReadOnlySession, Freeze>();
   const setFreeze = (session: ReadOnlySession, freeze: Freeze | undefined): void => {
@@ -128,7 +129,7 @@ export function createMachineRegistry(): MachineRegistry {
         failed.delete(session);
         setFreeze(session, found.freeze);
         if (found.running === undefined) return;
-        const address = getHostIdentity(session);
+        const address = getRoute(session);
         const previous = addresses.get(found.running);
         if (previous !== undefined && previous !== address) hasAliases = true;
         addresses.set(found.running, address);
@@ -207,17 +208,18 @@ export function createMachineRegistry(): MachineRegistry {
 export function formatInstallation(
   session: ReadOnlySession,
   machine: MachineId | undefined,
-): string | undefined {
+): MachineKey | undefined {
   const { id = "", hostKey = "" } = machine ?? {};
   return id === "" && hostKey === "" ? undefined : qualifyMachine(session, `${id} ${hostKey}`);
 }
 
 /** Makes an identifier comparable between addresses. Returns undefined if it cannot be compared. */
-function qualifyMachine({ login }: ReadOnlySession, identifier: string | undefined): string | undefined {
+function qualifyMachine({ login }: ReadOnlySession, identifier: string | undefined): MachineKey | undefined {
   // A command such as `chroot` can reach separate file systems that share all identifiers.
   if (login.transport === "local" || login.execCommand !== undefined) return undefined;
+  if (identifier === undefined) return undefined;
   // Each loopback port counts as a host of its own, as in `isSameAddress`.
-  return identifier && isLoopback(login.address) ? `${identifier}:${login.port}` : identifier;
+  return (isLoopback(login.address) ? `${identifier}:${login.port}` : identifier) as MachineKey;
 }
 
 async function queryIdentity(session: ReadOnlySession): Promise<MachineIdentity> {
@@ -252,7 +254,7 @@ const hashMachineId = (machine: string): string =>
  * treated as equal, because they usually indicate deliberate port forwarding.
  */
 const isSameAddress = (a: ReadOnlySession, b: ReadOnlySession): boolean =>
-  getHostIdentity(a) === getHostIdentity(b) || (isLoopback(a.login.address) && isLoopback(b.login.address));
+  getRoute(a) === getRoute(b) || (isLoopback(a.login.address) && isLoopback(b.login.address));
 
 const isLoopback = (address: string): boolean =>
   address === "localhost" || address === "::1" || /^127\.\d+\.\d+\.\d+$/.test(address);
@@ -261,5 +263,5 @@ const duplicateMachineWarning = (a: ReadOnlySession, b: ReadOnlySession): Diagno
   warningDiagnostic(
     "duplicate-machine",
     "Two hosts are the same machine",
-    `${getHostIdentity(a)} and ${getHostIdentity(b)} connect to the same machine. Changes that are planned for both hosts are applied twice, so steps may revert each other's changes and handlers run twice. Use a single host name and address for this machine.`,
+    `${getRoute(a)} and ${getRoute(b)} connect to the same machine. Changes that are planned for both hosts are applied twice, so steps may revert each other's changes and handlers run twice. Use a single host name and address for this machine.`,
   );

@@ -5,13 +5,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import {
-  compareHostIds,
-  getEndpoint,
-  getHostIdentity,
-  getSshBlock,
-  mayBeClone,
-} from "../../host/login/index.ts";
+import { compareHostIds, getEndpoint, getRoute, getSshBlock, mayBeClone } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { getConfiguredKey } from "../../model/claim.ts";
 import { selectParts, selectUnclaimed } from "../../model/created-keys.ts";
@@ -174,7 +168,7 @@ function startRead(context: ProviderContext, kind: StepKind, request: ReadReques
   const applied = lastApplied(request.current, data);
   const session = getSession(context, request.login ?? getSshBlock(request.current));
   if (why === "refresh") {
-    context.writes.startOver(getHostIdentity(session));
+    context.writes.startOver(getRoute(session));
     getHostRecord({ context, session, kind }).wasRefreshed = true;
   }
   const cached = findCachedRead(context.cache(kind).reads, kind, applied);

@@ -2,7 +2,7 @@
  * @module Limits the restore of a handler that does not set `restore_on_failure` (rule C24). It keeps the new files after a
  * lasting change, because old code may not suit a migrated schema. While it has nothing to restore, it costs no request.
  */
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isNetworkObject } from "../guards/kind-safeguards.ts";
@@ -22,7 +22,7 @@ export const restoresByDefault = (group: readonly RestoringHandler[]): boolean =
 
 /** Returns a change of this run that the old files of a handler may not suit. */
 export const findLastingChange = (context: ProviderContext, handler: RestoringHandler): string | undefined =>
-  context.restores.lastingChanges.get(getHostIdentity(handler.session)) ?? handler.findSharedChange?.();
+  context.restores.lastingChanges.get(getRoute(handler.session)) ?? handler.findSharedChange?.();
 
 /** Checks whether a handler restores by default, and no step has saved a file for its service. */
 export function hasNothingToRestore(context: ProviderContext, handler: RestoringHandler): boolean {
@@ -37,7 +37,7 @@ export function hasNothingToRestore(context: ProviderContext, handler: Restoring
 /** Checks whether a step saves its files in this run. That is needless once a lasting change has ruled out their restore. */
 export function mustSaveFiles({ context, session, kind }: StepScope, object: Value): boolean {
   if (!savesFiles(kind, object)) return false;
-  const followsLastingChange = context.restores.lastingChanges.has(getHostIdentity(session));
+  const followsLastingChange = context.restores.lastingChanges.has(getRoute(session));
   if (!followsLastingChange) return true;
   const mayRestore = (store: string) =>
     !hasNothingToRestore(context, context.restores.getHandler(session, store));

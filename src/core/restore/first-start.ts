@@ -1,5 +1,5 @@
 /** @module Determines whether the old files of a handler are known to work (rule C24). */
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -16,7 +16,7 @@ export async function isFirstStart(context: ProviderContext, handler: RestoringH
   if (listChangedServices(context, handler).length > 0) return false;
   const group = listGroup(context, handler);
   if (group.some((one) => hasRunBefore(context, one) || wasRestored(context, one))) return false;
-  const { started, deferred } = context.restarts.hosts.get(getHostIdentity(handler.session)) ?? {};
+  const { started, deferred } = context.restarts.hosts.get(getRoute(handler.session)) ?? {};
   const action = findAction(handler);
   // An external engine does not show a new handler before its turn, so any service may be that of the handler.
   if (action === undefined) return Boolean(started?.size);

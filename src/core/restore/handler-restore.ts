@@ -1,6 +1,6 @@
 /** @module Wraps one run of a handler, so that a failure restores the files of its steps (rule C24). */
 import { appendDetail } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { keepFiles, markHealthy, markStarted, restoreFiles } from "../../host/shell/restore/restore-store.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
@@ -42,7 +42,7 @@ export function prepareNextHandler(
   { context, session, request, action }: HostChange,
   object: PlainObject,
 ): void {
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   const remaining = context.plannedChanges
     .on(host)
     .changes.recordApplied(getChangeKey(request.type, object.id));
@@ -104,7 +104,7 @@ export async function createHandlerRestore(
     takeChannels(): HandlerChannels | undefined {
       const { channels, changeCount } = handler?.prepared ?? {};
       if (handler) handler.prepared = undefined;
-      if (changeCount === context.writes.changeCount(getHostIdentity(session))) return channels;
+      if (changeCount === context.writes.changeCount(getRoute(session))) return channels;
       channels?.close();
       return undefined;
     },
@@ -166,7 +166,7 @@ ${first.script}`;
     /** Remembers the handler's name, because a later restore on the host reports the handlers that it does not repeat. */
     recordSuccess(name: string): void {
       const { hosts, completed } = context.restores;
-      const host = getHostIdentity(session);
+      const host = getRoute(session);
       if (isCommandHandler(request.type))
         context.restores.recordLastingChange(session, context.kinds.get(request.type)!);
       if (hosts.has(host)) completed.getOrInsert(host, []).push({ name, serviceKey: service?.serviceKey });

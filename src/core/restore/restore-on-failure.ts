@@ -1,6 +1,6 @@
 /** @module Restores the files of a service after a failure, and describes the result (rule C24). */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { hasFlag } from "../../host/shell/restore/restore-markers.ts";
 import { keepFiles, markHealthy, restoreFiles, selectLines } from "../../host/shell/restore/restore-store.ts";
 import { settle } from "../concurrency.ts";
@@ -168,7 +168,7 @@ async function recover(
   { hasTimedOut = false, isPrivate: hasOldSecrets = false },
 ): Promise<string> {
   const handler = group[0]!;
-  const host = getHostIdentity(handler.session);
+  const host = getRoute(handler.session);
   const list = (word: string, note = "") => selectLines(output, word).map((text) => text + note);
   const returned = list("returned", " (it had been removed)");
   const restored = [

@@ -1,7 +1,9 @@
 /** @module Holds the records of one run about the handlers that restore files (rule C24). */
-import { getHostIdentity } from "../../host/login/index.ts";
+
+import { getRoute } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { ActionKind, Kind } from "../../resources/framework/kind.ts";
+import type { Route } from "../../values/host-identifiers.ts";
 import type { Value } from "../../values/value.ts";
 import type { HandlerChannels } from "../operations/spare-channels.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -32,26 +34,23 @@ export interface RestoringHandler {
 
 export class RestoreRecords {
   /** The handlers by host and directory. */
-  readonly hosts = new Map<string, Map<string, RestoringHandler>>();
+  readonly hosts = new Map<Route, Map<string, RestoringHandler>>();
   /** The handlers of any kind that have run, by host. `serviceKey` is missing for a command. */
-  readonly completed = new Map<
-    string,
-    { readonly name: string; readonly serviceKey: string | undefined }[]
-  >();
+  readonly completed = new Map<Route, { readonly name: string; readonly serviceKey: string | undefined }[]>();
   /** The first change on each host that older files may not suit, such as an upgrade or a command. */
-  readonly lastingChanges = new Map<string, string>();
+  readonly lastingChanges = new Map<Route, string>();
   /** The first such change that a step has made on any host. */
   lastingStep: string | undefined;
 
   recordLastingChange(session: ReadOnlySession, { name, role }: Kind): void {
-    const host = getHostIdentity(session);
+    const host = getRoute(session);
     const change = `a ${name} ${role === "step" ? "step" : "handler"}`;
     this.lastingChanges.getOrInsert(host, change);
     if (role === "step") this.lastingStep ??= change;
   }
 
   getHandler(session: ReadOnlySession, store: string): RestoringHandler {
-    const host = getHostIdentity(session);
+    const host = getRoute(session);
     const handlers = this.hosts.getOrInsertComputed(host, () => new Map());
     return handlers.getOrInsertComputed(store, () => ({
       store,
@@ -61,6 +60,6 @@ export class RestoreRecords {
   }
 
   listHandlers(session: ReadOnlySession): readonly RestoringHandler[] {
-    return [...(this.hosts.get(getHostIdentity(session))?.values() ?? [])];
+    return [...(this.hosts.get(getRoute(session))?.values() ?? [])];
   }
 }

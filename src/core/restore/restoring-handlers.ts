@@ -1,5 +1,5 @@
 /** @module Tracks the handlers that restore files during one run, and finds those that restore together (rule C24). */
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { listMarkers, printReturned, type Stores } from "../../host/shell/restore/restore-store.ts";
 import type { Script } from "../../host/shell/script.ts";
@@ -154,7 +154,7 @@ export function describeStores(
   handlers: readonly RestoringHandler[],
 ): Stores {
   const steps = plannedChanges
-    .on(getHostIdentity(handlers[0]!.session))
+    .on(getRoute(handlers[0]!.session))
     .instances.flatMap(({ kind, prior, planned }) =>
       [prior, planned].flatMap((one) => {
         if (listRestoringHandlers(one) === undefined) return [];

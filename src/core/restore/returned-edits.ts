@@ -2,7 +2,7 @@
  * @module Removes the edits that a restore has brought back after their removal (rule C24). Their steps have left the state,
  * and the rest of the file may have changed since, so the host keeps each instance for an ordinary second removal.
  */
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import { selectLines } from "../../host/shell/restore/restore-store.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
@@ -55,7 +55,7 @@ function decodeRemovedEdit({ kinds }: ProviderContext, line: string) {
 
 /** Returns the edits in the output of {@link queryReturned} that no step manages. */
 export function listReturnedEdits(context: ProviderContext, { session }: RestoringHandler, output: string) {
-  const { instances } = context.plannedChanges.on(getHostIdentity(session));
+  const { instances } = context.plannedChanges.on(getRoute(session));
   const hasId = (object: Value, id: unknown) =>
     !isNull(object) && !isSkipped(object) && getFields(object)!.get("id")!.data === id;
   const edits = selectLines(output, "edit").flatMap((line) => decodeRemovedEdit(context, line) ?? []);
@@ -94,7 +94,7 @@ export async function removeReturnedEdits(
     // A user can write to its own store, so nobody else may act on its records.
     if (getEffectiveUser(handler.session.login) !== getEffectiveUser(session.login)) continue;
     const { store, progress } = handler;
-    await context.locks.withLock(`${getHostIdentity(session)} restore ${store}`, async () => {
+    await context.locks.withLock(`${getRoute(session)} restore ${store}`, async () => {
       if (progress.hasRemovedEdits || progress.outcome) return;
       const output = (await queryReturned(context, handler)) ?? "";
       for (const { kind, prior, plannedPrivate } of listReturnedEdits(context, handler, output)) {

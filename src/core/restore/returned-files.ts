@@ -3,7 +3,7 @@
  * so the pending handler owns the deletion until a step manages the path again.
  */
 import { type DiagnosticCallback, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import { repeatRemovals, selectLines } from "../../host/shell/restore/restore-store.ts";
 import { pathKey } from "../../model/key.ts";
 import { getOwnPath, getPathTraits } from "../../resources/framework/paths/path-traits.ts";
@@ -23,7 +23,7 @@ async function findReturnedFiles(context: ProviderContext, handler: RestoringHan
   const { session } = handler;
   const output = await queryReturned(context, handler);
   if (output === undefined) return undefined;
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   const record = context.plannedChanges.on(host);
   const { model } = record.buildOwners(context.names.of(host));
   const isClaimed = (path: string) =>
@@ -91,7 +91,7 @@ export async function deleteReturnedFiles(
 ): Promise<void> {
   for (const handler of handlers) {
     const { session, store, progress } = handler;
-    const host = getHostIdentity(session);
+    const host = getRoute(session);
     await context.locks.withLock(`${host} restore ${store}`, async () => {
       if (progress.hasRepeatedRemovals) return;
       await context.machines.getId(session);

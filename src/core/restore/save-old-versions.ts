@@ -1,5 +1,5 @@
 /** @module Saves the files of a step for the handlers that restore them, and records the step's result (rule C24). */
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import {
   finishStep,
   type SavingStep,
@@ -79,7 +79,7 @@ export async function saveOldVersions(
   const overwritten = action === "apply" ? listOverwrittenStores(step, instance) : [];
   if (!isSaved && overwritten.length === 0) return;
   if (operations[0]!.do === "refuse") return;
-  const host = getHostIdentity(session);
+  const host = getRoute(session);
   const written = listStepPaths(step, object, operations).filter(
     (path) => context.names.resolve(host, path) === path,
   );
@@ -194,7 +194,7 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
     if (!mustSaveFiles({ ...step, kind }, instance)) continue;
     const isEnded = ended.includes(edit);
     if (!isEnded && (await areInPlace({ ...context, facts }, session, [edit], "act"))) continue;
-    const paths = [context.names.resolve(getHostIdentity(session), edit.path)].filter(isRestorablePath);
+    const paths = [context.names.resolve(getRoute(session), edit.path)].filter(isRestorablePath);
     await save(isEnded ? { ...step, action: "remove" } : step, listStores(instance), {
       step: getMarkerName(kind.type, object.id),
       from: "none",

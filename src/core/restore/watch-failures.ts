@@ -2,8 +2,10 @@
  * @module Restores files after a failure under OpenTofu or Terraform (rule C24). They report neither which changes
  * remain nor which of them a failure prevents, so a failure on a host makes every unfinished change there incomplete.
  */
+
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getRoute, getSshBlock } from "../../host/login/index.ts";
+import type { Route } from "../../values/host-identifiers.ts";
 import { isNull } from "../../values/value.ts";
 import { failureResponse } from "../apply/apply-response.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
@@ -22,13 +24,13 @@ interface HostActivity {
 
 /** Wraps the function that applies an instance. */
 export function watchFailures(context: ProviderContext, apply: Apply): Apply {
-  const hosts = new Map<string, HostActivity>();
+  const hosts = new Map<Route, HostActivity>();
   return async (request) => {
     const kind = context.kinds.get(request.type)!;
     const object = isNull(request.planned) ? request.prior : request.planned;
     const session = findSession(context, request.login ?? getSshBlock(object));
     if (session === undefined) return apply(request);
-    const activity = hosts.getOrInsertComputed(getHostIdentity(session), () => ({ running: new Set() }));
+    const activity = hosts.getOrInsertComputed(getRoute(session), () => ({ running: new Set() }));
     // Another restore may start during the wait.
     let awaited: Promise<unknown> | undefined;
     while (awaited !== activity.restoring) {

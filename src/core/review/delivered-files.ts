@@ -3,7 +3,7 @@
  * on the host. If that is not possible, for example before a download, a conflict is detected once the step reports a file
  * as changed and is about to restore it.
  */
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { HostModel, type StepClaim } from "../../model/host-model.ts";
 import { containsKey, getFileKey, getKeyPath, getProperty, type Key, propertyKey } from "../../model/key.ts";
@@ -50,7 +50,9 @@ export async function withDeliveredFiles(
   if (listDeliveredFiles === undefined || !changes.some(canListFiles)) return changes;
   const own = changes.filter((change) => !change.outside && isCompared(change));
   const contested = new Set(
-    [...Map.groupBy(own, ({ after }) => getHostIdentity(getSshBlock(after))).values()].flatMap(listContested),
+    [...Map.groupBy(own, ({ after }) => getDeclaredRoute(getSshBlock(after))).values()].flatMap(
+      listContested,
+    ),
   );
   if (contested.size === 0) return changes;
   return Promise.all(

@@ -1,9 +1,10 @@
 /** @module Passes the instances on each host to the model's search for conflicts. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../host/login/index.ts";
 import { ConflictFinder } from "../../model/conflicts.ts";
 import type { StepClaim } from "../../model/host-model.ts";
 import { getKeyPath } from "../../model/key.ts";
+import type { DeclaredRoute } from "../../values/host-identifiers.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { getFields, getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -16,7 +17,7 @@ import { claimDeliveredFiles } from "./delivered-files.ts";
 import { isKeptEdit } from "./is-kept-edit.ts";
 import { PlannedLinks } from "./planned-links.ts";
 
-const getHost = ({ after }: DeclaredInstance) => getHostIdentity(getSshBlock(after));
+const getHost = ({ after }: DeclaredInstance) => getDeclaredRoute(getSshBlock(after));
 
 /** Returns errors for the instances that cannot both be up to date, such as two steps with different content for one file. */
 export function findConflicts(instances: readonly DeclaredInstance[]): readonly Diagnostic[] {
@@ -33,7 +34,7 @@ export function findConflicts(instances: readonly DeclaredInstance[]): readonly 
  */
 export function createConflictCheck(): (instance: DeclaredInstance) => readonly Diagnostic[] {
   const hosts = new Map<
-    string,
+    DeclaredRoute,
     { seen: Set<string>; waiting: DeclaredInstance[]; search?: ReturnType<typeof createHostSearch> }
   >();
   const compact = createObjectCompactor();

@@ -16,7 +16,7 @@ import type { InstanceTransition } from "../forecast/instance-transition.ts";
 import {
   appliesObject,
   deletesObject,
-  findHost,
+  findDeclaredRoute,
   getExtent,
   isEnabledObject,
   toApply,
@@ -35,7 +35,8 @@ export function findUnmetNeeds(
   all: readonly Change[],
 ): ReadonlyMap<Change, Diagnostic> {
   const errors = new Map<Change, Diagnostic>();
-  const getHost = ({ type, before, after }: Change) => findHost(type, isNull(after) ? before : after);
+  const getHost = ({ type, before, after }: Change) =>
+    findDeclaredRoute(type, isNull(after) ? before : after);
   const deleting = new Set(changes.filter(mayDeleteFile).map(getHost));
   if (deleting.size === 0) return errors;
   const changesByHost = Map.groupBy(changes, getHost);

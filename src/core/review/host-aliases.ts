@@ -7,6 +7,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
+import type { MachineKey } from "../../values/host-identifiers.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
 import { identifyObject, identifyRun } from "../objects/work-identity.ts";
@@ -17,7 +18,7 @@ type MachineChange = Pick<Change, "type" | "decision" | "before" | "after"> & {
 };
 
 /** Returns the identifiers by which {@link createAliasSearch} compares the machine of a change. */
-export const listMachineIds = ({ decision }: Pick<MachineChange, "decision">): readonly string[] =>
+export const listMachineIds = ({ decision }: Pick<MachineChange, "decision">): readonly MachineKey[] =>
   [decision.machine, decision.installation].filter((id) => id !== undefined);
 
 /** Returns a function to call for each change of a plan, in any order. It returns the pair that the change completes. */

@@ -1,6 +1,6 @@
 /** @module Drops the warnings that blame an object which the configuration itself manages. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../host/login/index.ts";
 import { HostModel } from "../../model/host-model.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -24,7 +24,7 @@ export function omitClaimedWarnings(
 ): readonly Diagnostic[] {
   if (diagnostics.every(({ key }) => key === undefined)) return diagnostics;
   const instances = listInstances().filter(({ object }) => !isNull(object));
-  const byHost = Map.groupBy(instances, ({ object }) => getHostIdentity(getSshBlock(object)));
+  const byHost = Map.groupBy(instances, ({ object }) => getDeclaredRoute(getSshBlock(object)));
   const neighbours = new Map([...byHost.values()].flatMap((all) => all.map(({ address }) => [address, all])));
   const getModel = memoize((all: readonly Instance[]) => new HostModel(all.map(toStep)));
   return diagnostics.filter(({ key, address = "" }) => {

@@ -5,7 +5,7 @@
 
 import { hash } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getRoute } from "../../host/login/index.ts";
 import {
   containsKey,
   getFileKey,
@@ -165,7 +165,7 @@ export function findRecordedGrants(
   files: readonly GrantFile[],
 ): readonly Key[] {
   if (files.length === 0) return [];
-  const realNames = scope.context.names.of(getHostIdentity(scope.session));
+  const realNames = scope.context.names.of(getRoute(scope.session));
   // The plan has recorded an instance whose `when` was unknown as if it stayed.
   const isItself = (instance: RecordedInstance) =>
     [instance.prior, instance.planned].some((one) => getOwnerRevision(one) === getOwnerRevision(prior));

@@ -5,9 +5,10 @@
 
 import { describeFreeze, type Freeze, isDelegated, isLiveReadType, type Provider } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../host/login/index.ts";
 import type { ActionChange } from "../../revision/handlers/maintenance-change.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
+import type { DeclaredRoute } from "../../values/host-identifiers.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -114,11 +115,11 @@ export class FreezeGate<Change> {
     if (changing.length === 0) return;
     // The changes may all run elsewhere, on behalf of a host that is frozen.
     const onHost = [...changing, ...own].find((one) => usesLogin(one) && !isDelegated(getObject(one)));
-    const logins = new Map<string | undefined, Value>();
+    const logins = new Map<DeclaredRoute | undefined, Value>();
     for (const change of [...(onHost ? [onHost] : []), ...changing, ...this.#listNotified(own)]) {
       const login = change.login ?? getSshBlock(getObject(change));
       const plain = login && unmarkDeep(login).value;
-      if (plain && !logins.has(getEndpoint(plain))) logins.set(getEndpoint(plain), plain);
+      if (plain) logins.getOrInsert(getDeclaredRoute(plain), plain);
     }
     const found = await Promise.all([...logins.values()].map((one) => provider.readFreeze?.(one, isFresh)));
     const freeze = found.find((one) => one !== undefined);

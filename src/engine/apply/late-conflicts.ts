@@ -1,7 +1,7 @@
 /** @module Compares a step with the others on its host once its condition is known, which the plan could not do. */
 import { createConflictCheck, type DeclaredInstance, mergeRealNames } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getDeclaredRoute } from "../../host/login/index.ts";
 import { once } from "../../values/memoize.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -12,7 +12,7 @@ import type { ApplyTimePlan } from "./apply-time-plan.ts";
 /** Returns the conflicts of an instance whose condition was unknown in the plan and has turned out to be true. */
 export type LateConflictCheck = (instance: PlannedInstance, plan: ApplyTimePlan) => readonly Diagnostic[];
 
-const getHost = ({ planned }: { readonly planned: Value }) => getHostIdentity(getPath(planned, at("ssh")));
+const getHost = ({ planned }: { readonly planned: Value }) => getDeclaredRoute(getPath(planned, at("ssh")));
 
 const isTrue = ({ config }: { readonly config: Value }) => getPath(config, at("when"))?.data === true;
 

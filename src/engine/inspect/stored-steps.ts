@@ -1,7 +1,7 @@
 /** @module Finds the steps of a host in a state, without a plan and without decoding the instances of other hosts. */
 import { decodePrivate, isDelegated, lastApplied, type Provider, providerSchema } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getDeclaredRoute } from "../../host/login/index.ts";
 import type { StoredInstance as StoredStep } from "../../survey/index.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -36,7 +36,7 @@ export function createStoredStepLookup(
       object,
       name: stepPath(subject),
       circuit: subject.circuit,
-      machine: getHostIdentity(getPath(value, at("ssh"))),
+      machine: getDeclaredRoute(getPath(value, at("ssh"))),
     };
   };
   const byHost = Map.groupBy(all, ({ subject }) => subject.host);

@@ -1,13 +1,15 @@
 /** @module Surveys the hosts of a drift check for unmanaged objects. All engines and the workers of a fleet share it. */
+
 import { getEffectiveUser, hostError, hostWarning, isDelegated, type Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getDeclaredRoute } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { getDriftType } from "../../revision/plan-decision.ts";
 import { listFindings, surveyHost } from "../../survey/index.ts";
 import { createBaselineComparison, getBaselinePath, readBaseline } from "../../survey/report/baseline.ts";
 import type { HostFindings, UnmanagedCheckRequest } from "../../survey/report/host-findings.ts";
+import type { DeclaredRoute, HostName } from "../../values/host-identifiers.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -123,8 +125,8 @@ function listOwnInstances(loaded: LoadedConfiguration, selected: RefreshedInstan
 }
 
 /** Identifies a machine by its address and route, or by its host name if the address comes from the provider block. */
-const getMachine = ({ login, before, subject }: RefreshedInstance): string =>
-  getHostIdentity(login ?? getPath(before, at("ssh"))) ?? subject.host ?? "";
+const getMachine = ({ login, before, subject }: RefreshedInstance): DeclaredRoute | HostName =>
+  getDeclaredRoute(login ?? getPath(before, at("ssh"))) ?? subject.host ?? "";
 
 /** A handler is never read, so it does not show that its host has responded. */
 const wasReached = (own: readonly RefreshedInstance[]): boolean =>

@@ -10,7 +10,7 @@ import {
 } from "../../values/value.ts";
 import { resolveLogin } from "../ssh/login/login-defaults.ts";
 import { hasEndpointChanged } from "./endpoint.ts";
-import { getHostIdentity } from "./host-identity.ts";
+import { getRoute } from "./route.ts";
 
 const ssh = (address: string | Value, port: number | Value = nullValue(numberType)): Value =>
   objectValue({
@@ -37,7 +37,7 @@ test.each<[string, Value | undefined, Value | undefined, string | undefined, boo
   expect(hasEndpointChanged(stored, desired, readAt)).toBe(expected);
 });
 
-const identify = (more: Parameters<typeof resolveLogin>[0]) => getHostIdentity({ login: resolveLogin(more) });
+const identify = (more: Parameters<typeof resolveLogin>[0]) => getRoute({ login: resolveLogin(more) });
 
 test("identifies a host by its address and jump path, regardless of the user", () => {
   expect(identify({ address: "a", user: "x" })).toBe(

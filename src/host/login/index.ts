@@ -78,7 +78,7 @@ export {
   loginFileSettings,
   haveSameFileSettings,
 } from "./login-files.ts";
-export { getHostIdentity } from "./host-identity.ts";
+export { getDeclaredRoute, getRoute } from "./route.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";
 export {
   allCircuitsKey,

@@ -17,9 +17,10 @@ import {
   type RealNames,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { getHostIdentity, getSshBlock } from "../../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../../host/login/index.ts";
 import type { RunEvidence } from "../../../revision/handlers/run-evidence.ts";
 import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
+import type { DeclaredRoute, MachineKey } from "../../../values/host-identifiers.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, type Value } from "../../../values/value.ts";
@@ -56,7 +57,7 @@ export interface ProviderSideChannel extends Pick<Provider, "readFreeze"> {
    */
   decision(type: string, prior: Value, planned: Value): Decision | undefined;
   /** Returns `Decision.machine` for the address of an object. Unchanged instances have no recorded decision. */
-  findMachine(object: Value): string | undefined;
+  findMachine(object: Value): MachineKey | undefined;
   /** Checks whether the provider failed to read a stored or planned object from its host. */
   wasUnread(type: string, object: Value): boolean;
   /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
@@ -164,7 +165,7 @@ export function createProviderLog(
   const keptParts = new Map(saved.keptParts);
   const approved = new ApprovedChanges(new Map(saved.runEvidence));
   const logins = new Map<string, Value>();
-  const machines = new Map<string | undefined, string>();
+  const machines = new Map<DeclaredRoute | undefined, MachineKey>();
   const hostDiagnostics = new Set<string>();
   const wants = new Map<string, DesiredObjectSettings>();
   const realNames = new Map<string, RealNames>();
@@ -192,7 +193,7 @@ export function createProviderLog(
     );
   };
   const recordMachine = (object: Value, { machine }: Decision): void => {
-    if (machine !== undefined) machines.set(getHostIdentity(getSshBlock(object)), machine);
+    if (machine !== undefined) machines.set(getDeclaredRoute(getSshBlock(object)), machine);
   };
   const addEntry = (prior: string, entry: RecordedPlanDecision): void => {
     entries.getOrInsert(prior, []).push(entry);
@@ -287,7 +288,7 @@ export function createProviderLog(
       // there is no exact match, use the most recent `replace` entry.
       return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
     },
-    findMachine: (object) => machines.get(getHostIdentity(getSshBlock(object))),
+    findMachine: (object) => machines.get(getDeclaredRoute(getSshBlock(object))),
     wasUnread: (type, stored) => unread.has(objectKey(type, stored)),
     retryRead: ({ type, before }) => failedReads.get(objectKey(type, unmarkDeep(before).value))?.(),
     wasRead: (type, stored) => read.has(objectKey(type, stored)),

@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint, getHostIdentity } from "../../../host/login/index.ts";
+import { formatEndpoint, getDeclaredRoute, getEndpoint } from "../../../host/login/index.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
@@ -29,7 +29,7 @@ export function findDuplicateHosts(instances: readonly PlannedInstance[]): reado
     seen.set(ssh, subject);
     const endpoint = getEndpoint(ssh);
     if (circuit === undefined || host === undefined || endpoint === undefined) continue;
-    const key = JSON.stringify([circuit, getHostIdentity(ssh)]);
+    const key = JSON.stringify([circuit, getDeclaredRoute(ssh)]);
     const found = endpoints.getOrInsertComputed(key, () => ({
       endpoint: endpoint,
       circuit,

@@ -1,7 +1,7 @@
 /** @module Distinguishes the removal of a step, which ends its access, from the removal of its host (rule G4). */
 
 import { isDelegated } from "../../../core/index.ts";
-import { getHostIdentity, getSshBlock } from "../../../host/login/index.ts";
+import { getDeclaredRoute, getSshBlock } from "../../../host/login/index.ts";
 import { once } from "../../../values/memoize.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -38,7 +38,7 @@ export function createHostRemovalTest(
 ): (deleted: Instance) => boolean {
   const isStepRemoval = createStepRemovalTest(loaded);
   const listNames = ({ subject, object }: Instance) =>
-    [subject.host, getHostIdentity(getSshBlock(object))].filter((name) => name !== undefined);
+    [subject.host, getDeclaredRoute(getSshBlock(object))].filter((name) => name !== undefined);
   const getNamesInUse = once(() => new Set(listRemaining().flatMap(listNames)));
   return (deleted) =>
     !isStepRemoval(deleted) && !listNames(deleted).some((name) => getNamesInUse().has(name));
