@@ -85,12 +85,12 @@ async function compile(workspace: Workspace, text: string): Promise<void> {
   expect(compiled, compiled.stderr).toMatchObject({ status: 0 });
 }
 
-/** Returns the sorted lines of the output, without the directory, durations and random revisions. */
+/** Returns the sorted lines of the output, without the directory, durations, and the random revisions and IDs of copies. */
 function normalize({ directory }: Workspace, { status, stdout, stderr }: RunResult): readonly string[] {
   expect(status, stdout + stderr).toBe(0);
   return (stdout + stderr)
     .replaceAll(directory, "")
-    .replace(/after \d+s|(?<=revision.*)"[0-9a-f]{16}"/g, "")
+    .replace(/after \d+s|(?<=revision.*)"[0-9a-f]{16}"|\d{8}T\d{6}Z-\w{6}/g, "")
     .split("\n")
     .filter((line) => !line.includes(": Still "))
     .sort();
