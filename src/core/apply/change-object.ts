@@ -35,7 +35,7 @@ export async function changeObject(
     const load = findNetworkLoad(session, object, operations);
     if (!load && mustSaveFiles(step, step.request.planned)) spare = prepareChannel(plain, operations);
     const writer = withSpareChannel(plain, spare);
-    await saveOldVersions(step, object, operations);
+    await saveOldVersions([{ work: step, desired: object, operations }]);
     if (load) {
       const written = operations.findLastIndex((one) => one.do === "put") + 1;
       const responses = await performOperations(writer, operations.slice(0, written), progress);

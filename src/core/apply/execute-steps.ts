@@ -79,7 +79,7 @@ async function applyStrategy({ steps, apply }: StepStrategy, listener: StepBatch
     const index = next;
     next++;
     const step = steps[index]!;
-    const finishing = Promise.all([outcome && finishStep(step, outcome), ended]);
+    const finishing = Promise.all([outcome ? finishStep(step, outcome) : skipStep(step), ended]);
     ended = finishing.then(([response]) => listener.ended(index, response));
     // A step that saves its file records its result on the host, so such steps are finished concurrently.
     if (mustSaveFiles(step, step.request.planned)) ended.catch(() => undefined);
@@ -93,6 +93,9 @@ async function applyStrategy({ steps, apply }: StepStrategy, listener: StepBatch
   }
   await ended;
 }
+
+/** Releases the files that a batch has saved for a step that it has not applied. */
+const skipStep = (step: StartedStep): Promise<undefined> => recordLeftVersions(step).then(() => undefined);
 
 async function finishStep(
   step: StartedStep,

@@ -1,4 +1,5 @@
 /** @module Saves the files of a step for the handlers that restore them, and records the step's result (rule C24). */
+import { appendDetail } from "../../diagnostics/diagnostic.ts";
 import { getRoute } from "../../host/login/index.ts";
 import {
   finishStep,
@@ -31,7 +32,7 @@ import { areInPlace, getLaterEdits } from "../later-edits/conceal-edits.ts";
 import { toEditStep } from "../later-edits/edit-step.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
-import { toDiagnostic } from "../provider-context.ts";
+import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -57,64 +58,84 @@ function getPriorRevision({ schema }: StepKind, { prior, plannedPrivate }: HostC
   return isNull(prior) || applied.size > 0 || unsettled ? "none" : String(getOwnerRevision(prior));
 }
 
+/** A step with the operations that it is about to perform. */
+export interface PendingWrite {
+  /** It has the kind of `desired`, which is that of a later edit if the step applies one. */
+  readonly work: GuardedStep & HostChange;
+  readonly desired: PlainObject;
+  readonly operations: readonly Operation[];
+}
+
+const getInstance = ({ action, request }: HostChange): Value =>
+  action === "apply" ? request.planned : request.prior;
+
 /**
- * Saves the files that some operations are about to change, if the step has `restored_by`.
+ * Saves the files that some steps are about to change in one request, if they have `restored_by`.
  *
- * @param step has the kind of `object`, which is that of a later edit if the step applies one
+ * @param writes one step, or a step batch whose members notify the same handlers
  * @throws InstanceFailure if a file cannot be saved
  */
-export async function saveOldVersions(
-  step: GuardedStep & HostChange,
-  object: PlainObject,
-  operations: readonly Operation[],
-): Promise<void> {
+export async function saveOldVersions(writes: readonly PendingWrite[]): Promise<void> {
+  const savings = (await Promise.all(writes.map(prepareSaving))).flat();
+  if (savings.length === 0) return;
+  const { work } = writes[0]!;
+  await save(work, listStores(getInstance(work)), savings);
+}
+
+/** Returns the files that a step saves, and records those of its changes that cannot be restored. */
+async function prepareSaving({
+  work: step,
+  desired,
+  operations,
+}: PendingWrite): Promise<readonly SavingStep[]> {
   const { context, session, request, action } = step;
   const kind = context.kinds.get(request.type) as StepKind;
-  const instance = action === "apply" ? request.planned : request.prior;
+  const instance = getInstance(step);
   const isSaved = mustSaveFiles({ ...step, kind }, instance);
   if (action === "remove" && !isSaved && !request.isRecreated)
     recordUnrestorable({ ...step, kind }, instance, "the removal of ");
   else if (action === "remove" && stopsUnitOnRemoval(kind, instance))
     recordUnrestorable({ ...step, kind }, instance, "the stop of ");
   const overwritten = action === "apply" ? listOverwrittenStores(step, instance) : [];
-  if (!isSaved && overwritten.length === 0) return;
-  if (operations[0]!.do === "refuse") return;
+  if (!isSaved && overwritten.length === 0) return [];
+  if (operations[0]!.do === "refuse") return [];
   const host = getRoute(session);
-  const written = listStepPaths(step, object, operations).filter(
+  const written = listStepPaths(step, desired, operations).filter(
     (path) => context.names.resolve(host, path) === path,
   );
   const paths = written.filter(isRestorablePath);
   for (const store of overwritten) await saveOverwrittenEdits(step, store, paths);
-  if (!isSaved) return;
+  if (!isSaved) return [];
   if (paths.length < written.length) recordUnrestorable({ ...step, kind }, instance);
   const id = String(resolveId(kind, plainObject(instance)));
   const isPublic = request.isPriorPublic === true && !usesSecretForm(plainObject(request.prior));
   const own = { step: getMarkerName(kind.type, id), from: getPriorRevision(kind, request), paths, isPublic };
-  const saveAs = (saving: Partial<SavingStep> & Pick<SavingStep, "mode">) =>
-    save(step, listStores(instance), { ...own, ...saving });
   if (action === "remove") {
-    if (ownsFiles(kind)) return saveAs({ mode: "remove" });
-    return saveAs({ mode: "remove-edit", record: encodeRemovedEdit(kind, request) });
+    if (ownsFiles(kind)) return [{ ...own, mode: "remove" }];
+    return [{ ...own, mode: "remove-edit", record: encodeRemovedEdit(kind, request) }];
   }
-  await saveAs({ mode: step.kind.occupies.editedFile ? "edit" : "write" });
+  const savings: SavingStep[] = [{ ...own, mode: step.kind.occupies.editedFile ? "edit" : "write" }];
 
   // An update can remove something too, which the state then no longer describes.
   const released = new Set(
     operations.flatMap(listReleasedPaths).map((path) => context.names.resolve(host, path)),
   );
   if (released.size > 0)
-    await saveAs({
+    savings.push({
+      ...own,
       step: getReleaseMarkerName(kind.type, id),
       mode: "remove",
       paths: paths.filter((path) => released.has(path)),
     });
   const priorId = isNull(request.prior) ? id : plainObject(request.prior).id;
   if (priorId !== id && kind.occupies.editedFile)
-    await saveAs({
+    savings.push({
+      ...own,
       step: getMarkerName(kind.type, priorId),
       mode: "remove-edit",
       record: encodeRemovedEdit(kind, request, id),
     });
+  return savings;
 }
 
 /** Returns the paths that the step no longer manages after an operation. */
@@ -136,10 +157,11 @@ async function saveOverwrittenEdits(
 }
 
 async function save(
-  { context, session, request, action, progress }: HostChange,
+  step: HostChange,
   names: readonly string[],
-  saving: SavingStep,
+  savings: readonly SavingStep[],
 ): Promise<void> {
+  const { context, session, action, progress } = step;
   // A removal can follow its handler, as it does in a destroy. Nothing would delete its old versions then.
   const handlers = names
     .map((store) => context.restores.getHandler(session, store))
@@ -153,11 +175,14 @@ async function save(
     );
   for (const handler of handlers) {
     recordSaving(context, handler);
-    handler.progress.savedSteps.add(saving.step);
+    for (const saving of savings) handler.progress.savedSteps.add(saving.step);
   }
   const stores = handlers.map(({ store }) => store);
   // The declared path may be a link to the saved one.
-  const services = findServicesOfObject(action === "apply" ? request.planned : request.prior, saving.paths);
+  const services = findServicesOfObject(
+    getInstance(step),
+    savings.flatMap(({ paths }) => paths),
+  );
   const holds =
     services.length === 0
       ? []
@@ -168,8 +193,15 @@ async function save(
   await sendStoreRequest(
     session,
     "save the old version for its handler",
-    lines([saveFiles({ stores }, saving), ...holds]),
-  );
+    lines([saveFiles({ stores }, savings), ...holds]),
+  ).catch(addStorageAdvice);
+}
+
+function addStorageAdvice(error: unknown): never {
+  if (!(error instanceof InstanceFailure) || isConnectionFailure(toDiagnostic(error))) throw error;
+  const advice =
+    "The file was not changed. If that directory is full or read-only, repair it, or set restore_on_failure = false in the handler.";
+  throw new InstanceFailure(appendDetail(toDiagnostic(error), advice));
 }
 
 /**
@@ -195,12 +227,14 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
     const isEnded = ended.includes(edit);
     if (!isEnded && (await areInPlace({ ...context, facts }, session, [edit], "act"))) continue;
     const paths = [context.names.resolve(getRoute(session), edit.path)].filter(isRestorablePath);
-    await save(isEnded ? { ...step, action: "remove" } : step, listStores(instance), {
-      step: getMarkerName(kind.type, object.id),
-      from: "none",
-      mode: isEnded ? "remove-edit" : "edit",
-      paths,
-    });
+    await save(isEnded ? { ...step, action: "remove" } : step, listStores(instance), [
+      {
+        step: getMarkerName(kind.type, object.id),
+        from: "none",
+        mode: isEnded ? "remove-edit" : "edit",
+        paths,
+      },
+    ]);
   }
 }
 
@@ -270,13 +304,13 @@ function chooseMarkerState(
 }
 
 /**
- * Records the files as a failed or removed step has left them, so that a restore detects a later change by someone else.
+ * Records the files as a failed, skipped or removed step has left them, so that a restore detects a later change by someone else.
  *
  * @param error the failure, if there is one
  */
 export async function recordLeftVersions(step: StepScope & HostChange, error?: unknown): Promise<void> {
-  const { context, session, kind, request, action } = step;
-  const instance = action === "apply" ? request.planned : request.prior;
+  const { context, session, kind } = step;
+  const instance = getInstance(step);
   if (!savesFiles(kind, instance)) return;
   if (error !== undefined && isConnectionFailure(toDiagnostic(error))) return;
   const name = getMarkerName(kind.type, resolveId(kind, plainObject(instance)));

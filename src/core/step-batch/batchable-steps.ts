@@ -28,7 +28,7 @@ import { findRefusal } from "../path-rule/check-paths.ts";
 import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { listOverwrittenStores, listStores, mustSaveFiles, saveOldVersions } from "../restore/index.ts";
+import { findRestoredMarker, listOverwrittenStores, listStores, mustSaveFiles } from "../restore/index.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
 /** A step or a removal in a batch, together with its operations. */
@@ -42,11 +42,17 @@ export type BatchedStep = BatchMember<StartedStep>;
 
 /**
  * Returns the value that the members of a batch must share if they save their files for a handler, or undefined if the
- * step cannot be batched. All members save before the first one writes, which is accurate only for a common file.
+ * step cannot be batched. All members save before the first one writes. That resets the marker of a restored change even
+ * if the batch fails before its step, so such a step shares a batch only for a common file.
  */
 function getSavingScope(step: GuardedStep, object: PlainObject, instance: Value): string | undefined {
   if (!mustSaveFiles(step, instance)) return "";
-  return isNetworkObject(instance) ? undefined : `${lockKey(step, object)} ${listStores(instance)}`;
+  if (isNetworkObject(instance)) return undefined;
+  const mayBeRestored =
+    !step.context.machines.isIdentified(step.session) || findRestoredMarker(step, instance) !== undefined;
+  const isTransaction = step.kind.execution!.batch!.merge !== undefined;
+  const file = mayBeRestored || isTransaction ? lockKey(step, object) : "";
+  return `${file} ${listStores(instance)}`;
 }
 
 /** Returns the key of the queue in which a change waits for its batch, or undefined if it cannot be batched. */
@@ -203,7 +209,3 @@ export async function fitIntoBatch(
 
 const affectsNoLogin = ({ session }: GuardedStep, user: string | undefined): boolean =>
   user !== undefined && !session.access.all().some((access) => access.actsAs(user));
-
-/** Saves the files of the changing members for their handlers, in one round trip. */
-export const saveMembers = (changing: readonly BatchMember[]): Promise<unknown> =>
-  Promise.all(changing.map(({ work, desired, operations }) => saveOldVersions(work, desired, operations)));

@@ -16,7 +16,8 @@ import type { HostWriter } from "../operations/host-writer.ts";
 import { queueOperations } from "../operations/perform-operations.ts";
 import { type OpenPipeline, openPipeline } from "../operations/pipeline-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
-import { type BatchedStep, saveMembers } from "./batchable-steps.ts";
+import { saveOldVersions } from "../restore/index.ts";
+import type { BatchedStep } from "./batchable-steps.ts";
 import { type MergedFileWrite, planWrites } from "./merge-writes.ts";
 
 /** Applies the steps of a batch as a pipeline, and reports the outcome of each step in order as the responses arrive. */
@@ -30,7 +31,7 @@ export async function applyAsPipeline(
   const operations = writes.flatMap((write) => write.operations);
   const hasWaited = await waitForEarlierCommands(changing[0]!.session, operations, changing[0]!.progress);
   return changeHost(changing, async (writer) => {
-    if (!hasWaited) await saveMembers(writes.flatMap((write) => write.members));
+    if (!hasWaited) await saveOldVersions(writes.flatMap((write) => write.members));
     const pipeline = hasWaited ? undefined : await openPipeline(writer, operations);
     if (pipeline) return reportResults(members, await sendWrites(writer, pipeline, writes), report);
     for (const _ of members) await report(undefined);

@@ -26,7 +26,8 @@ import { deferStart } from "../handlers/deferred-start.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { type BatchedStep, type BatchMember, saveMembers } from "./batchable-steps.ts";
+import { saveOldVersions } from "../restore/index.ts";
+import type { BatchedStep, BatchMember } from "./batchable-steps.ts";
 import { withStepDefaults } from "./predict-in-batch.ts";
 
 /** Returns the operations of one transaction for the changing steps of a batch, or undefined if they need none. */
@@ -132,7 +133,7 @@ export async function performMerged(
   let isRolledBack = false;
   try {
     const responses = await changeHost(steps, async (writer) => {
-      await saveMembers(members);
+      await saveOldVersions(members);
       const modify = () => performOperations(writer, operations, progress);
       return guarded.length === 0
         ? modify()

@@ -13,12 +13,12 @@ c3x_link=$(echo "$c3x_entry" | awk '{ print $2; exit }')
 
 case $c3x_entry in *' dynamic '*) exit 0 ;; esac
 c3x_gateway=$(ip -o route get "${connection%% *}" 2>/dev/null | sed -n 's/.* via \([^ ]*\).*/\1/p')
-for c3x_record in /var/lib/conn3x-restore/*/*.path; do
-  read -r c3x_path 2>/dev/null <"$c3x_record" || continue
+# restore-store.sh describes the saved paths and their copies. Version 0.2 kept each path in ENTRY.path.
+grep -s '^/' /dev/null /var/lib/conn3x-restore/*/*.paths /var/lib/conn3x-restore/*/*.path | while IFS=: read -r c3x_list c3x_path; do
   for c3x_top; do
     case $c3x_path/ in "$c3x_top"/*) ;; *) continue ;; esac
     for c3x_x in "$c3x_address" $c3x_gateway; do
-      grep -Ev '^[[:space:]]*#' "${c3x_record%.path}" 2>/dev/null | grep -qwF -e "$c3x_x" || continue
+      grep -Ehv '^[[:space:]]*#' "${c3x_list%.*}" "${c3x_list%.*}"/*/"${c3x_path##*/}" 2>/dev/null | grep -qwF -e "$c3x_x" || continue
       grep -RqswF -e "$c3x_x" "$@" || c3x_fail "$c3x_x"
     done
     # The file may now match another interface.
@@ -27,4 +27,4 @@ for c3x_record in /var/lib/conn3x-restore/*/*.path; do
     c3x_x=$(sed -n 's/^NETWORK_FILE=//p' "$c3x_state")
     grep -RqswF -e "$c3x_address" "$c3x_x" "$c3x_top/${c3x_x##*/}.d" || c3x_fail "$c3x_link"
   done
-done
+done || exit

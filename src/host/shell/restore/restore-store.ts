@@ -1,16 +1,21 @@
 /** @module Builds the scripts that save and restore the files of a handler. `restore-store.sh` describes the layout. */
-import { computeShortHash } from "../../../values/sha256.ts";
+import { randomBytes } from "node:crypto";
 import directoriesLibrary from "../private-directories.sh";
 import { lines, raw, type Script, script } from "../script.ts";
 import { registerLibrary } from "../shared-script-fragments.ts";
+import replayLibrary from "./replay-journal.sh";
+import restoreLibrary from "./restore-files.sh";
 import { printRestoreMarkers, type RestoreMarker } from "./restore-markers.ts";
 import storeLibrary from "./restore-store.sh";
 import { snapshotFunctions } from "./snapshot-functions.ts";
 
 const functions = lines([
   snapshotFunctions,
-  registerLibrary(lines([raw(directoriesLibrary), raw(storeLibrary)])),
+  registerLibrary(lines([raw(directoriesLibrary), raw(storeLibrary), raw(replayLibrary)])),
 ]);
+
+/** Only a failure and the runs after it need these functions. */
+const restoreFunctions = registerLibrary(raw(restoreLibrary));
 
 /** The directories of some handlers. */
 export interface Stores {
@@ -20,14 +25,23 @@ export interface Stores {
   readonly owned?: readonly string[];
 }
 
-/** Runs `body` for each handler that has a directory, or creates the directories first. */
-const inStores = ({ stores, owned = [] }: Stores, body: Script, create = false): Script =>
+/** Runs `body` for each handler that has a directory. With `opens` false, `body` opens the directory of `$handler` itself. */
+const inStores = ({ stores, owned = [] }: Stores, body: Script, opens = true): Script =>
   script`${functions}
 c3x_owned=${owned.join(" ")}
 for handler in ${stores}; do
-  ${raw(create ? 'c3x_open_store "$handler" y || exit' : 'c3x_open_store "$handler" || continue')}
+  ${opens ? raw('c3x_open_store "$handler" || continue') : []}
   ${body} || exit
 done`;
+
+/**
+ * Like {@link inStores}, for a `body` that adds records. Their IDs differ between the handlers, because one can pass its
+ * records on to another.
+ */
+const withRecords = (stores: Stores, body: Script, opens = true): Script =>
+  inStores(stores, script`c3x_request=${randomBytes(6).toString("hex")}-$handler- && ${body}`, opens);
+
+const withRestoreFunctions = (body: Script): Script => lines([restoreFunctions, body]);
 
 /** A step that is about to change files. */
 export interface SavingStep {
@@ -44,21 +58,25 @@ export interface SavingStep {
   readonly isPublic?: boolean;
 }
 
-const withEntries = (paths: readonly string[]) => paths.flatMap((path) => [computeShortHash(path), path]);
+function addStep({ step, from, mode, paths, record = "", isPublic }: SavingStep): Script {
+  const add = script`c3x_add_step ${step} ${from} ${mode} ${isPublic ? "public" : "secret"} ${paths}`;
+  if (mode !== "remove-edit") return add;
+  return script`${add} && echo ${record} ${raw(record ? ">" : ">>")}"$c3x_store"/${step}.removal`;
+}
 
-export const saveFiles = (
-  stores: Stores,
-  { step, from, mode, paths, record = "", isPublic }: SavingStep,
-): Script =>
-  inStores(
+/** Returns a script that saves the files of some steps. It starts a few processes for each directory, and none for each file. */
+export const saveFiles = (stores: Stores, steps: readonly SavingStep[]): Script =>
+  withRecords(
     stores,
-    script`${mode === "remove-edit" ? script`echo ${record} ${raw(record ? ">" : ">>")}"$c3x_store"/${step}.removal && ` : []}c3x_is_public=${isPublic ? "y" : "n"} && c3x_save_files ${step} ${from} ${mode} ${withEntries(paths)}`,
-    true,
+    script`c3x_record= && c3x_open_store "$handler" y && c3x_begin_save &&
+${lines(steps.map((step) => script`${addStep(step)} &&`))}
+c3x_end_save || c3x_abort_save`,
+    false,
   );
 
 /** Returns the script whose output `c3x_save_returned_edits` describes. */
 export const saveReturnedEdits = (stores: Stores, paths: readonly string[]): Script =>
-  inStores(stores, script`c3x_save_returned_edits ${withEntries(paths)}`);
+  withRestoreFunctions(withRecords(stores, script`c3x_save_returned_edits ${paths}`));
 
 /** @param marker the new state and revisions of the step's marker. It is omitted if the step has failed or is removed. */
 export const finishStep = (
@@ -66,7 +84,10 @@ export const finishStep = (
   step: string,
   marker?: Pick<RestoreMarker, "state" | "from" | "to">,
 ): Script =>
-  inStores(stores, script`c3x_finish_step ${step} ${marker ? [marker.state, marker.from, marker.to] : []}`);
+  withRecords(
+    stores,
+    script`c3x_finish_step ${step} ${marker ? [marker.state, marker.from, marker.to] : []}`,
+  );
 
 export const listMarkers: Script = script`${raw(directoriesLibrary)}
 ${printRestoreMarkers} 2>/dev/null
@@ -74,7 +95,7 @@ true`;
 
 /** Returns a script that prints nothing if the restored files of a step are as the restore left them. */
 export const printEdited = (stores: Stores, step: string): Script =>
-  inStores(stores, script`c3x_print_edited ${step}`);
+  withRestoreFunctions(inStores(stores, script`c3x_print_edited ${step}`));
 
 /** @param isUnconfirmed whether the action runs under the rollback timer. Otherwise, no timer may restore its files. */
 export const markStarted = (stores: Stores, isRestart: boolean, isUnconfirmed = false): Script =>
@@ -106,13 +127,23 @@ export const keepFiles = (stores: Stores, isFinal: boolean): Script =>
  * @param service the hash that a `service` marker records, if the handlers have a service
  */
 export const restoreFiles = (stores: Stores, service: string | undefined): Script =>
-  inStores(
-    stores,
-    script`${service ? script`true >"$c3x_store"/${`service.${service}.none.none`} && ` : []}c3x_restore_files`,
+  withRestoreFunctions(
+    withRecords(
+      stores,
+      script`${service ? script`true >"$c3x_store"/${`service.${service}.none.none`} && ` : []}c3x_restore_files`,
+    ),
   );
 
+/**
+ * Returns a script that brings back the new files after {@link restoreFiles}, and saves the old ones again. It prints the
+ * same lines about files, and nothing if there was no room to keep the new ones.
+ */
+export const undoRestore = (stores: Stores): Script =>
+  withRestoreFunctions(withRecords(stores, raw("c3x_undo_restore")));
+
 /** Returns the script whose output `c3x_print_returned` describes. */
-export const printReturned = (stores: Stores): Script => inStores(stores, raw("c3x_print_returned"));
+export const printReturned = (stores: Stores): Script =>
+  withRestoreFunctions(inStores(stores, raw("c3x_print_returned")));
 
 /** Returns a script that deletes files from the output of {@link printReturned}, and then the directories that are empty. */
 export const repeatRemovals = (
@@ -120,7 +151,8 @@ export const repeatRemovals = (
   files: readonly string[],
   directories: readonly string[],
 ): Script =>
-  script`${inStores(stores, script`c3x_repeat_removals ${files.map((path) => computeShortHash(path))}`)}
+  script`${restoreFunctions}
+${withRecords(stores, script`c3x_repeat_removals ${files}`)}
 c3x_remove_directories ${directories.toSorted().reverse()}`;
 
 /** @param successor the directory of the handler that keeps the old versions from now on, if there is one */

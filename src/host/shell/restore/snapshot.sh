@@ -9,10 +9,6 @@
 # Prints the reason why PATH is unsafe, and fails.
 c3x_report_unsafe() { printf '%s %s\n' "$1" "$c3x_reason" >&2; return 1; }
 
-# c3x_discard NAME
-# Deletes the object that a restore replaces.
-c3x_discard() { rm -rf -- "$1"; }
-
 # c3x_copy_fd BACKUP
 # Copies the file that c3x_with_open_file has opened.
 # shellcheck disable=SC2046 # Word splitting is intended: c3x_stat_fd prints several fields.
@@ -33,6 +29,11 @@ c3x_copy_entry() {
 # Not every file system has a time of birth.
 c3x_print_directory() { stat -c %i:%W:%u .; }
 
+# c3x_save_parent BACKUP
+# Records the identity of the working directory, if it keeps its files from a user who can change the path to it.
+# 81a4 is a world-readable file, so only the directories can keep a user from it.
+c3x_save_parent() { c3x_is_safe_to read 81a4 0 1 0 || c3x_print_directory >"$1.parent"; }
+
 # c3x_save_entry BACKUP PATH [FOLLOW]
 # Copies the file, link or directory at PATH to BACKUP, which is not created if PATH does not exist. With FOLLOW "y", it
 # copies the target of a link instead. An unsafe path is skipped, because the step refuses to change it too. So is a
@@ -43,8 +44,7 @@ c3x_save_entry() (
     0 | 0yy)
       if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then
         [ -z "$c3x_shared" ] || [ -L "./$c3x_name" ] || [ -f "./$c3x_name" ] || exit 0
-        # 81a4 is a world-readable file, so only the directories can keep a user from it.
-        c3x_is_safe_to read 81a4 0 1 0 || c3x_print_directory >"$1.parent" || exit
+        c3x_save_parent "$1" || exit
         c3x_copy_entry "$1" || { rm -rf -- "$1"; c3x_report_unsafe "$2"; } || exit
       fi ;;
     2) ;;
@@ -53,16 +53,11 @@ c3x_save_entry() (
   true >"$1.saved"
 )
 
-# c3x_restore_entry BACKUP PATH [FOLLOW]
-# Reverts PATH to the state that c3x_save_entry recorded. A file or link is replaced atomically. The copy is prepared in
-# a private directory, because cp would follow a link that another user has put in its place. If a user who can change
-# the path could not reach the file, it returns only to the same directory. The status is 3 if that has been replaced.
-c3x_restore_entry() (
-  [ -e "$1.saved" ] || exit 0
-  if [ ! -e "$1" ] && [ ! -L "$1" ]; then
-    ! c3x_cd_parent "$2" "${3:-n}" || c3x_discard "./$c3x_name"
-    exit
-  fi
+# c3x_enter_restore_stage BACKUP PATH [FOLLOW]
+# Creates the private directory $c3x_stage next to PATH and enters it, or exits. A copy is prepared there, because cp would
+# follow a link that another user has put in its place. If a user who can change the path could not reach the file, it
+# returns only to the same directory. The status is 3 if that has been replaced.
+c3x_enter_restore_stage() {
   if [ ! -s "$1.parent" ]; then c3x_cd_parent "$2" "${3:-n}" c3x_cd_create || c3x_report_unsafe "$2" || exit
   elif ! c3x_cd_parent "$2" "${3:-n}" || [ "$(c3x_print_directory)" != "$(cat "$1.parent")" ]; then
     c3x_reason='was not restored, because its directory has been replaced'
@@ -72,9 +67,20 @@ c3x_restore_entry() (
   c3x_mkdir 077 "./$c3x_stage" && cd -P "./$c3x_stage" && [ "$PWD" = "$c3x_parent/$c3x_stage" ] || exit
   # A default ACL overrides the umask.
   { c3x_is_new_directory 077 && chmod 0700 . && c3x_is_empty; } || c3x_report_unsafe "$2" || exit
+}
+
+# c3x_restore_entry BACKUP PATH [FOLLOW]
+# Reverts PATH to the state that c3x_save_entry recorded. A file or link is replaced atomically.
+c3x_restore_entry() (
+  [ -e "$1.saved" ] || exit 0
+  if [ ! -e "$1" ] && [ ! -L "$1" ]; then
+    ! c3x_cd_parent "$2" "${3:-n}" || rm -rf -- "./$c3x_name"
+    exit
+  fi
+  c3x_enter_restore_stage "$@"
   trap 'rm -rf ./entry; cd -P .. && rmdir "./$c3x_stage"' EXIT
   cp -a -- "$1" ./entry || exit
-  for c3x_x in ./entry "../$c3x_name"; do [ -L "$c3x_x" ] || [ ! -d "$c3x_x" ] || c3x_discard "../$c3x_name"; done
+  for c3x_x in ./entry "../$c3x_name"; do [ -L "$c3x_x" ] || [ ! -d "$c3x_x" ] || rm -rf -- "../$c3x_name"; done
   c3x_rename ./entry "../$c3x_name"
 )
 
