@@ -339,7 +339,7 @@ handler "early" {\nservice {\nname = "lab-web"\naction = "reload"\n}\nrestore_on
       "echo manual >/etc/lab-web/config",
       "manual",
     ],
-    ["keeps a file whose saved copy is missing", "rm /var/lib/conn3x-restore/*/????????????????", "typo"],
+    ["keeps a file whose saved copy is missing", "rm /var/lib/conn3x-restore/*/*/1/config", "typo"],
   ])("%s", async (_, script, content) => {
     await applyAndFail(config("first") + failure);
     await sh(script);
@@ -540,13 +540,13 @@ echo 'rm /srv/app/hook; cd /srv/app && su plain -c "${attack}"' >/srv/app/hook`)
   test("restores a user's file, and stages it where a default ACL gives that user no access", async () => {
     await sh(`chown plain /srv/app; setfacl -d -m u:plain:rwx,o::rwx /srv/app
 su plain -c 'echo mine >/srv/app/own; ln -s own /srv/app/link'
-printf '#!/bin/sh\\n[ "$3" != ./entry ] && [ "$4" != ./entry ] || stat -c %%a . >>/srv/stage\\nexec /bin/cp "$@"' >/usr/local/bin/cp
+printf '#!/bin/sh\\ncase "$*" in */fd/6/) stat -c %%a /proc/self/fd/6/ >>/srv/stage ;; esac\\nexec /bin/cp "$@"' >/usr/local/bin/cp
 chmod +x /usr/local/bin/cp; rm -f /srv/stage`);
     const link =
       'step "link" {\nlink {\npath = "/srv/app/link"\ntarget = "x"\n}\nnotify = [handler.restart]\n}\n';
     await applyAndFail(config("good") + file("own", "/srv/app/own", "typo") + link);
-    expect(await sh("rm /usr/local/bin/cp; cat /srv/app/link /srv/stage; stat -c %U /srv/app/*")).toBe(
-      "mine\n700\n700\nplain\nplain",
+    expect(await sh("rm /usr/local/bin/cp; cat /srv/app/link; sort -u /srv/stage; stat -c %U /srv/app/*")).toBe(
+      "mine\n700\nplain\nplain",
     );
   });
 

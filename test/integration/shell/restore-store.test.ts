@@ -9,7 +9,6 @@ import { lines, type Script } from "../../../src/host/shell/script.ts";
 
 const isInstalled = (name: string) => spawnSync("sh", ["-c", `command -v ${name}`]).status === 0;
 const isRoot = process.getuid!() === 0;
-const upTo = (count: number) => [...Array(count).keys()];
 const stores = { stores: ["web"], owned: ["a", "b"] };
 
 let root: string;
