@@ -28,7 +28,7 @@ describeLab("budgets", () => {
     must(`apt-get install -qy strace
 cat >/usr/local/bin/measure <<'END'
 [ -e /run/trace ] || exec /bin/sh -c "$SSH_ORIGINAL_COMMAND"
-tee -a /run/input | strace -fqqzA -o /run/trace -e trace=%process /bin/sh -c "$SSH_ORIGINAL_COMMAND"
+tee -a /run/input | strace -fqqzA -s 200 -o /run/trace -e trace=%process /bin/sh -c "$SSH_ORIGINAL_COMMAND"
 END
 echo 'ForceCommand exec /bin/sh /usr/local/bin/measure' >/etc/ssh/sshd_config.d/measure.conf
 systemctl restart ssh`),
@@ -65,7 +65,7 @@ systemctl restart ssh`),
       processes: 1 + trace.match(/^\d+ +(?:clone3?|v?fork)\(/gm)!.length,
       kilobytes: Number(await must("wc -c </run/input")) / 1000,
     };
-    return { cost, programs };
+    return { cost, programs, trace };
   }
 
   /**
@@ -162,6 +162,43 @@ systemctl restart ssh`),
     write("two");
     rmSync(join(directory, "log"), { recursive: true });
     await expectAtMost({ roundTrips: 6, processes: 170, kilobytes: 730 }, "apply", "-auto-approve");
+  });
+
+  /** Returns the cost of an edit of a step that notifies a service, and the number of arguments of sync(1). */
+  async function measureEdit(renderStep: (content: string) => string, handlerSettings = "") {
+    const handler = `handler "web" {\nservice {\nname = "lab-web"\naction = "reload"\n}\n${handlerSettings}\n}\n`;
+    const write = (content: string) =>
+      configure([`step "files" {\n${renderStep(content)}\nnotify = [handler.web]\n}\n`, handler]);
+    write("one");
+    await run("apply", "-auto-approve");
+    write("two");
+    const { cost, trace } = await measure("apply", "-auto-approve");
+    const syncCalls = trace.match(/(?<=execve\("[^"]*\/sync", \["sync").*?\]/g) ?? [];
+    return { processes: cost.processes, synced: syncCalls.join("").split(", ").length - 1 };
+  }
+  const withoutRestore = "restore_on_failure = false";
+
+  test.each(["root", "plain"])("saving a tree of %s takes no process for each file", once, async (owner) => {
+    const renderTree = (content: string) => {
+      for (const n of upTo(600)) {
+        mkdirSync(join(directory, `saved/${n % 3}`), { recursive: true });
+        writeFileSync(join(directory, `saved/${n % 3}/${n}`), content);
+      }
+      return `tree {\npath = "/srv/saved-${owner}"\nsource = "saved"\nowner = "${owner}"\n}`;
+    };
+    const saving = await measureEdit(renderTree);
+    const plain = await measureEdit(renderTree, withoutRestore);
+    expect(saving.processes - plain.processes).toBeLessThanOrEqual(45);
+    expect(saving.synced - plain.synced).toBeLessThanOrEqual(2);
+  });
+
+  test.each([20, 200])("saving a loop of %i files takes a fixed effort for each", once, async (count) => {
+    const renderLoop = (content: string) => `for_each = toset([for n in range(${count}) : tostring(n)])
+file {\npath = "/srv/loop${count}-\${each.key}"\ncontent = "${content}"\n}`;
+    const saving = await measureEdit(renderLoop);
+    const plain = await measureEdit(renderLoop, withoutRestore);
+    expect(saving.processes - plain.processes).toBeLessThanOrEqual(20 + 4 * count);
+    expect(saving.synced - plain.synced).toBeLessThanOrEqual(10 + 3 * count);
   });
 
   test(
