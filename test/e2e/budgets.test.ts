@@ -197,7 +197,7 @@ systemctl restart ssh`),
 file {\npath = "/srv/loop${count}-\${each.key}"\ncontent = "${content}"\n}`;
     const saving = await measureEdit(renderLoop);
     const plain = await measureEdit(renderLoop, withoutRestore);
-    expect(saving.processes - plain.processes).toBeLessThanOrEqual(20 + 4 * count);
+    expect(saving.processes - plain.processes).toBeLessThanOrEqual(30 + 2 * count);
     expect(saving.synced - plain.synced).toBeLessThanOrEqual(10 + 3 * count);
   });
 

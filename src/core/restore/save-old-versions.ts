@@ -2,7 +2,7 @@
 import { appendDetail } from "../../diagnostics/diagnostic.ts";
 import { getRoute } from "../../host/login/index.ts";
 import {
-  finishStep,
+  leaveStep,
   type SavingStep,
   saveFiles,
   saveReturnedEdits,
@@ -38,6 +38,7 @@ import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { mustSaveFiles } from "./default-restore.ts";
 import { holdNetworkFiles, recordServices } from "./network-files.ts";
+import { recordFinishedStep } from "./record-finished-step.ts";
 import {
   findRestoredMarker,
   getMarkerName,
@@ -279,15 +280,15 @@ export async function recordNewVersions(
   const stores = isSaved ? listStores(state) : [];
   const from = getPriorRevision(kind, step.request);
   const to = String(getOwnerRevision(state));
-  const finish = lines([
-    // A step that adopts a returned file keeps other handlers from deleting it.
-    ...removals
-      .filter((one) => one.step !== name || !stores.includes(one.store))
-      .map((one) => finishStep({ stores: [one.store] }, one.step, { state: "saved", from, to })),
-    finishStep({ stores }, name, { state: outcome, from, to }),
+  // A step that adopts a returned file keeps other handlers from deleting it.
+  const adoptions = removals
+    .filter((one) => one.step !== name || !stores.includes(one.store))
+    .map((one) => recordFinishedStep(session, [one.store], { step: one.step, state: "saved", from, to }));
+  const [isReverted] = await Promise.all([
+    recordFinishedStep(session, stores, { step: name, state: outcome, from, to }),
+    ...adoptions,
   ]);
-  const output = await sendStoreRequest(session, "record the new version for its handler", finish);
-  if (marker === undefined || marker.from === "none" || !output.includes("reverted")) return undefined;
+  if (marker === undefined || marker.from === "none" || !isReverted) return undefined;
   // Any other handler would miss the change of its triggers, although its service may not have recovered.
   const { lastRun } = step.context.restores.getHandler(session, marker.store);
   return lastRun && isMarkedAsPending(lastRun) ? marker.from : undefined;
@@ -318,9 +319,7 @@ export async function recordLeftVersions(step: StepScope & HostChange, error?: u
     context.restores.getHandler(session, store).progress.savedSteps.has(name),
   );
   if (stores.length > 0)
-    await settle(
-      sendStoreRequest(session, "record the result for its handler", finishStep({ stores }, name)),
-    );
+    await settle(sendStoreRequest(session, "record the result for its handler", leaveStep({ stores }, name)));
 }
 
 /** Remembers a change that the handlers in `restored_by` cannot undo, so that their errors can name it. */

@@ -37,7 +37,7 @@ const save = (names: readonly string[], more: Partial<store.SavingStep> = {}, wh
     { step: "a", from: "r1", mode: "write", paths: names.map(at), isPublic: true, ...more },
   ]);
 const finish = (step = "a", where = stores) =>
-  store.finishStep(where, step, { state: "saved", from: "r1", to: "r2" });
+  store.finishSteps(where, [{ step, state: "saved", from: "r1", to: "r2" }]);
 
 describe.each(["dash", "bash", "busybox"].filter(isInstalled))("with %s", (shell) => {
   function spawn(body: Script, prefix: readonly string[] = []) {
@@ -124,9 +124,9 @@ describe.each(["dash", "bash", "busybox"].filter(isInstalled))("with %s", (shell
     const steps = ["a", "b"].map(
       (step) => ({ step, from: "r1", mode: "write", paths: [at("one")] }) as const,
     );
-    run(lines([store.saveFiles(stores, steps), store.finishStep(stores, "a")]));
+    run(lines([store.saveFiles(stores, steps), store.leaveStep(stores, "a")]));
     expect(listMarkers()).toEqual(["saved.b.r1.none"]);
-    run(store.finishStep(stores, "b"));
+    run(store.leaveStep(stores, "b"));
     expect(fs.readdirSync(`${root}/lib`)).toEqual([]);
   });
 
@@ -135,7 +135,7 @@ describe.each(["dash", "bash", "busybox"].filter(isInstalled))("with %s", (shell
     fs.chmodSync(at("keys"), 0o750);
     run(save(["keys/key"], { mode: "remove", isPublic: false }));
     fs.rmSync(at("keys"), { recursive: true });
-    run(store.finishStep(stores, "a"));
+    run(store.leaveStep(stores, "a"));
     for (const _ of [1, 2]) {
       expect(restore()).toEqual(["private", "returned keys/key"]);
       expect([read("keys/key"), fs.statSync(at("keys")).mode & 0o777]).toEqual(["old", 0o750]);

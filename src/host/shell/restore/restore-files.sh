@@ -21,7 +21,7 @@ c3x_restore_files() {
   # A restore that has nothing to do keeps the new versions of the previous one.
   [ -z "$c3x_paths" ] || c3x_save_new_versions 2>/dev/null || rm -rf "$c3x_store/undo"
   c3x_write_old_versions || return
-  [ -z "$c3x_paths" ] || (c3x_store=$c3x_store/undo && c3x_finish_step new saved none none) || rm -rf "$c3x_store/undo"
+  [ -z "$c3x_paths" ] || (c3x_store=$c3x_store/undo && c3x_finish_steps new saved none none) || rm -rf "$c3x_store/undo"
   c3x_end_hold
   [ ! -e "$c3x_store/started" ] || sed 's/^/started /' "$c3x_store/started"
 }
@@ -41,7 +41,7 @@ c3x_undo_restore() {
   [ -d "$c3x_store/undo" ] || return 0
   c3x_read_own_files && c3x_save_again '(restored) restored\.' write || return
   (c3x_store=$c3x_store/undo c3x_owned=new && c3x_read_own_files && c3x_write_old_versions) || return
-  c3x_finish_steps && rm -rf "$c3x_store/undo" || return
+  c3x_leave_steps && rm -rf "$c3x_store/undo" || return
   [ ! -e "$c3x_store/created" ] || c3x_with_lines "$(sed 's/^[^ ]* //' "$c3x_store/created" | LC_ALL=C sort -r)" c3x_remove_directories
 }
 
@@ -57,9 +57,9 @@ c3x_save_again() {
   c3x_end_save
 }
 
-# c3x_finish_steps
+# c3x_leave_steps
 # Records the current versions of the files that c3x_save_again has saved.
-c3x_finish_steps() { for c3x_again in $c3x_steps; do c3x_finish_step "$c3x_again" || return; done; }
+c3x_leave_steps() { for c3x_again in $c3x_steps; do c3x_leave_step "$c3x_again" || return; done; }
 
 # c3x_write_old_versions
 # Restores the files in $c3x_files, records the result, and prints it.
@@ -236,7 +236,7 @@ c3x_keep_paths() {
 c3x_repeat_removals() {
   c3x_read_returned_files && c3x_keep_paths "$@" && c3x_save_again '(restored) [a-z]*\.' remove || return
   c3x_files=$(c3x_delete_selected restored)
-  c3x_reload_units && c3x_finish_steps || return
+  c3x_reload_units && c3x_leave_steps || return
   case $c3x_nl$c3x_files in *"${c3x_nl}failed "*) c3x_select 'failed ' 'Failed to delete ' >&2; return 1 ;; esac
 }
 

@@ -97,17 +97,17 @@ c3x_begin_record() {
 # Adds the current record to the journal or a marker. The first newline ends a line that a full disk has cut short.
 c3x_link_record() { printf '\n%s\n' "${c3x_record##*/}" >>"$1"; }
 
-# c3x_end_record LIST
-# Completes the current record with the paths in the file LIST and their current fingerprints.
+# c3x_end_record LIST...
+# Completes the current record with the paths in some files, and their current fingerprints.
 c3x_end_record() {
   {
     echo files
     # A single path needs only one process.
-    if { IFS= read -r c3x_path && ! read -r c3x_x; } <"$1"; then
+    if [ $# = 1 ] && { IFS= read -r c3x_path && ! read -r c3x_x; } <"$1"; then
       printf '%s\n' "$c3x_path"
       [ ! -e "$c3x_path" ] && [ ! -L "$c3x_path" ] || stat -c "$c3x_f_fingerprint" -- "$c3x_path"
     else
-      cat "$1" && c3x_print_fingerprints <"$1"
+      cat "$@" && cat "$@" | c3x_print_fingerprints
     fi && echo end
   } >>"$c3x_record.record"
 }
@@ -251,27 +251,50 @@ c3x_abort_save() {
   return 1
 }
 
-# c3x_finish_step STEP [STATE FROM TO]
-# Records the new versions of a step's files, and the revision that the step gets. The state "reverted" applies only if
-# the files are as the restore left them, and is then printed. FROM completes a marker that a delivering step has written.
-# Without STATE, the step has failed or is removed, and its marker stays as it is unless no file has changed.
-c3x_finish_step() {
-  c3x_find_marker "$1" || return 0
-  if [ -s "$c3x_store/$1.paths" ]; then
-    c3x_begin_record finish && c3x_link_record "$c3x_marker" && c3x_end_record "$c3x_store/$1.paths" || [ $# = 1 ] || return
-  fi
-  if [ $# = 1 ]; then
-    c3x_x=$(c3x_replay paths "$c3x_marker") || return
-    [ -n "$c3x_x" ] || { rm -f "$c3x_marker" "$c3x_store/$1".* && c3x_remove_unused_store; }
-    return
-  fi
-  if [ "$2" = reverted ]; then
-    if c3x_is_as_restored "$c3x_marker"; then echo reverted; else set -- "$1" saved "$3" "$4"; fi
-  fi
-  case $c3x_marker in *.none.none) c3x_from=$3 ;; esac
-  c3x_own=$c3x_store/$2.$1.$c3x_from.$4
-  [ "$c3x_own" = "$c3x_marker" ] || mv -f "$c3x_marker" "$c3x_own"
+# c3x_finish_steps [STEP STATE FROM TO]...
+# Records the new versions of the files of some steps, and the revisions that the steps get. The state "reverted" applies
+# only if the files are as the restore left them, and is then printed with STEP. FROM completes a marker that a
+# delivering step has written.
+c3x_finish_steps() {
+  c3x_lists=
+  while [ $# -gt 0 ]; do
+    if c3x_find_marker "$1"; then
+      c3x_add_to_finish "$1" || return
+      c3x_new_state=$2
+      if [ "$2" = reverted ]; then c3x_is_as_restored "$c3x_marker" && echo "reverted $1" || c3x_new_state=saved; fi
+      case $c3x_marker in *.none.none) c3x_from=$3 ;; esac
+      c3x_own=$c3x_store/$c3x_new_state.$1.$c3x_from.$4
+      [ "$c3x_own" = "$c3x_marker" ] || mv -f "$c3x_marker" "$c3x_own" || return
+    fi
+    shift 4
+  done
+  c3x_end_finish
 }
+
+# c3x_leave_step STEP
+# Records the versions that a step has left because it has failed or is removed. Its marker stays, unless no file has changed.
+c3x_leave_step() {
+  c3x_find_marker "$1" || return 0
+  c3x_lists=
+  # The marker of a step that could not save is deleted even if the disk is still full.
+  c3x_add_to_finish "$1" && c3x_end_finish
+  c3x_x=$(c3x_replay paths "$c3x_marker") || return
+  [ -n "$c3x_x" ] || { rm -f "$c3x_marker" "$c3x_store/$1".* && c3x_remove_unused_store; }
+}
+
+# c3x_add_to_finish STEP
+# Adds the files of the step with $c3x_marker to a "finish" record. $c3x_lists must be empty before the first step.
+c3x_add_to_finish() {
+  [ -s "$c3x_store/$1.paths" ] || return 0
+  [ -n "$c3x_lists" ] || c3x_begin_record finish || return
+  c3x_lists="$c3x_lists $c3x_store/$1.paths"
+  c3x_link_record "$c3x_marker"
+}
+
+# c3x_end_finish
+# Completes the record of c3x_add_to_finish, if there is one.
+# shellcheck disable=SC2086 # Word splitting is intended.
+c3x_end_finish() { [ -z "$c3x_lists" ] || c3x_end_record $c3x_lists; }
 
 # c3x_is_as_restored MARKER
 # Succeeds if the files of a step have been restored, and have not changed since.

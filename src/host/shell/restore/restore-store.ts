@@ -78,16 +78,19 @@ c3x_end_save || c3x_abort_save`,
 export const saveReturnedEdits = (stores: Stores, paths: readonly string[]): Script =>
   withRestoreFunctions(withRecords(stores, script`c3x_save_returned_edits ${paths}`));
 
-/** @param marker the new state and revisions of the step's marker. It is omitted if the step has failed or is removed. */
-export const finishStep = (
-  stores: Stores,
-  step: string,
-  marker?: Pick<RestoreMarker, "state" | "from" | "to">,
-): Script =>
+/** The marker that a step gets once it has been applied. */
+export type FinishedStep = Omit<RestoreMarker, "store">;
+
+/** Returns the script whose output `c3x_finish_steps` describes. */
+export const finishSteps = (stores: Stores, steps: readonly FinishedStep[]): Script =>
   withRecords(
     stores,
-    script`c3x_finish_step ${step} ${marker ? [marker.state, marker.from, marker.to] : []}`,
+    script`c3x_finish_steps ${steps.flatMap(({ step, state, from, to }) => [step, state, from, to])}`,
   );
+
+/** Returns a script that records the files of a step that has failed or is removed. */
+export const leaveStep = (stores: Stores, step: string): Script =>
+  withRecords(stores, script`c3x_leave_step ${step}`);
 
 export const listMarkers: Script = script`${raw(directoriesLibrary)}
 ${printRestoreMarkers} 2>/dev/null
