@@ -15,7 +15,7 @@ import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { queryReturned, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
+import { describeStores, queryReturned, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
 import { listReturnedEdits } from "./returned-edits.ts";
 
 /** Returns the paths that no step claims, or undefined if the host had no removal when this run identified it. */
@@ -97,7 +97,7 @@ export async function deleteReturnedFiles(
       await context.machines.getId(session);
       const { deleted = [], directories = [], kept = [] } = (await findReturnedFiles(context, handler)) ?? {};
       if (deleted.length > 0) {
-        const removals = repeatRemovals({ stores: [store] }, deleted, directories);
+        const removals = repeatRemovals(describeStores(context, [handler]), deleted, directories);
         // The counter keeps a handler from being skipped for a start that has loaded these files.
         await context.writes.count(host, 1, () =>
           sendStoreRequest(session, "delete the restored files again", removals),
