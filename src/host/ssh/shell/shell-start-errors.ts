@@ -89,6 +89,9 @@ const knownFailures: readonly ShellStartFailurePattern[] = [
   },
 ];
 
+const hostNameAdvice =
+  "sudo waits for DNS if the host's own name is missing from /etc/hosts, as after a hostname step. In that case, also add a hosts_entry step for the name before that step.";
+
 function becomeError(
   login: SshLoginSettings,
   { why, printed, terminal, hasSentPassword }: ShellStartFailure,
@@ -98,11 +101,12 @@ function becomeError(
   const output = terminal ? printed.stdout : printed.stderr;
   const messages = excerpt(maskBecomePassword(login, extractErrorLines(method, output)));
   if (why === "timeout") {
+    const advice = `Either the host has stopped responding, or ${method} is waiting for a directory service or a DNS lookup. Increase connect_timeout to wait longer.`;
     return new HostError(
       "unreachable",
       host,
       `${method} on ${host} did not start /bin/sh within ${login.connectTimeout} s`,
-      `Either the host has stopped responding, or ${method} is waiting for a directory service or a DNS lookup. Increase connect_timeout to wait longer.`,
+      method === "sudo" ? `${advice} ${hostNameAdvice}` : advice,
     );
   }
   if (/must have a tty/i.test(messages) && !terminal) {

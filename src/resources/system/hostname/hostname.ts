@@ -31,6 +31,7 @@ import {
   withEntry,
   writeText,
 } from "../../framework/index.ts";
+import { checkNameLookup } from "./lookup-check.ts";
 
 const path = "/etc/hostname";
 
@@ -81,7 +82,7 @@ fi`,
 export const hostnameKind = defineStep({
   name: "hostname",
   description:
-    "Sets the host name, both immediately and for future boots. Removing the step does not change the name. This step does not edit `/etc/hosts`, so add the name with a `hosts_entry` step first. Otherwise `sudo` may be slow because it cannot resolve the host name.",
+    "Sets the host name, both immediately and for future boots. Removing the step does not change the name. This step does not edit `/etc/hosts`, so add the name with a `hosts_entry` step first. The plan warns if `sudo` would otherwise hang while it looks up the name.",
   example: `step "name" {
   hostname {
     name = "\${host.name}.example.org"
@@ -111,6 +112,10 @@ export const hostnameKind = defineStep({
     onFailure: reportReadFailure("host name"),
   },
   plan: {
+    checkRelated({ planned: { name, live }, facts }) {
+      const renamesNow = live === true && typeof name === "string" && name !== facts.live;
+      return renamesNow ? checkNameLookup(name) : undefined;
+    },
     sideEffects: ({ known, facts }) =>
       known && facts.isSetByCloudInit
         ? { text: ["may be reverted by cloud-init at boot unless you set preserve_hostname: true"] }
