@@ -19,6 +19,7 @@ import {
 import { withGroupCheck } from "./adapters/group-check.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
 import { withLostRunCheck } from "./adapters/lost-run-check.ts";
+import { createNewMaintenanceCheck } from "./adapters/new-maintenance-check.ts";
 import { withPlanCheck } from "./adapters/plan-check.ts";
 import { withPlanReview } from "./adapters/plan-review.ts";
 import { createRolloutCheck } from "./adapters/rollout-check.ts";
@@ -43,6 +44,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   withGroupCheck,
   (provider) => withPlanCheck(provider, isApplyingFile, createSettingsCheck),
   (provider) => withPlanCheck(provider, isApplyingFile, createRolloutCheck),
+  (provider) => withPlanCheck(provider, isApplyingFile, createNewMaintenanceCheck),
   withUnavailableHostCheck,
   withLostRunCheck,
   withSideEffectWarnings,

@@ -87,7 +87,7 @@ export const listEarlyDeletions = ({
 ];
 
 const isDeletedFirst = ({ decision }: PlannedInstance): boolean =>
-  decision.action === "replace" && decision.createFirst !== true;
+  decision.runsAhead || (decision.action === "replace" && decision.createFirst !== true);
 
 /**
  * Checks whether the old instance of a handler only becomes pending when a notifying step starts, or in the handler's

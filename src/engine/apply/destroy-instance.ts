@@ -25,14 +25,17 @@ import {
 } from "./apply-context.ts";
 import { isDeletedLate, listDependents } from "./apply-task.ts";
 import { storeAsPending } from "./handler-invalidation.ts";
+import { runNewBeforeAction } from "./run-new-before-action.ts";
 import { recordIdleRevisions } from "./untriggered-handler.ts";
 
 export async function destroyInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   if (skipIfBlocked(context, instance, context.deleteDependencies.get(instance.resource) ?? [])) return;
   // A host must not be drained, or lose an object, if an earlier failure already prevents the replacement.
-  const isReplaced = instance.decision.action === "replace";
+  const { action, runsAhead } = instance.decision;
+  const isReplaced = action === "replace" || runsAhead;
   if (isReplaced && skipIfBlocked(context, instance, instance.loaded!.allPredecessors)) return;
-  await destroyObject(context, instance, instance.deposed);
+  if (runsAhead) await runNewBeforeAction(context, instance);
+  else await destroyObject(context, instance, instance.deposed);
 }
 
 /** Deletes the old object of a create-before-destroy replacement from this run or an earlier one. */

@@ -1,15 +1,12 @@
-/** @module Warns about hosts that are in maintenance, and about changes that happen without a `before` action. */
+/** @module Reports hosts that are in maintenance, and changes that would happen without a `before` action. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { isIdle } from "../../revision/forecast.ts";
 import {
   drainsRemovedHost,
   getActionPhase,
   runsBeforeAction,
 } from "../../revision/handlers/maintenance-change.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { getFields } from "../../values/nested-values.ts";
-import { isNull, isUnknown } from "../../values/value.ts";
+import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { describeHostsInMaintenance, warnPerBlock } from "../maintenance/block-warnings.ts";
@@ -21,12 +18,12 @@ import {
 } from "../maintenance/hosts-in-maintenance.ts";
 import { describeProcedureMaintenance } from "../maintenance/procedure-maintenance.ts";
 import { isApplied, isPlannedAsSkipped } from "../maintenance/rollout-priority.ts";
-import { getRevision } from "../plan/idle-revisions.ts";
+import { findNewBeforeActions, isActiveBeforeAction, selectTriggered } from "../plan/new-before-actions.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { getResourceAddress } from "../step-address.ts";
 
 /**
- * Returns the warnings that a plan reports about its `maintenance` blocks.
+ * Returns the problems that a plan reports about its `maintenance` blocks.
  *
  * @param drainedByProcedures the hosts that procedures have left in maintenance
  */
@@ -42,10 +39,7 @@ export function checkMaintenance(
   const inMaintenance = new Set(pending.map(getMaintenanceKey));
   const isInService = (action: PlannedChange) =>
     !listHostsOfActions([action]).some((one) => inMaintenance.has(getMaintenanceKey(one)));
-  const findUncovered = (actions: readonly PlannedChange[]) =>
-    listHostsOfActions(
-      selectTriggered(actions.filter(isActiveBeforeAction).filter(isInService), plan, loaded),
-    );
+  const excluded = (plan.leftOut ?? []).filter(isActiveBeforeAction).filter(isInService);
   return [
     ...describeHostsInMaintenance(resumed, 'This plan runs the pending "after" actions.'),
     ...describeHostsInMaintenance(
@@ -67,15 +61,9 @@ export function checkMaintenance(
       (block, hosts) =>
         `This plan runs the maintenance of another circuit on ${hosts} while ${block} is unfinished there. If both use the same load balancer, finish that circuit first: select it with -step 'CIRCUIT/*', and omit -engine.`,
     ),
+    ...checkNewActions(plan, loaded),
     ...warnPerBlock(
-      findUncovered(plan.changes.filter(({ before }) => isNull(before) || wasSkipped(getFields(before)))),
-      "before-action-not-in-state",
-      "Hosts will change without being taken out of service",
-      (block, hosts) =>
-        `A "before" action of ${block} is not in the state or was disabled for ${hosts}, so it will not run ahead of the changes in this plan. Apply the new or enabled action first, and make the other changes in a second apply.`,
-    ),
-    ...warnPerBlock(
-      findUncovered(plan.leftOut ?? []),
+      listHostsOfActions(selectTriggered(excluded, plan.changes, loaded)),
       "maintenance-not-selected",
       "Hosts will change without being taken out of service",
       (block, hosts) =>
@@ -87,6 +75,31 @@ export function checkMaintenance(
       "No host will stay in service",
       (block, hosts) =>
         `The "before" actions of ${block} take ${hosts} out of service before any new host is ready. To avoid an outage, add the new hosts first, and remove the old hosts in a second apply.`,
+    ),
+  ];
+}
+
+/** Reports the new `before` actions that do not run ahead of the changes that they watch. */
+function checkNewActions(
+  { changes }: Plan,
+  loaded: Pick<LoadedConfiguration, "resources">,
+): readonly Diagnostic[] {
+  const { inService, unfinished } = findNewBeforeActions(changes, loaded);
+  const refusals = warnPerBlock(
+    listHostsOfActions(inService.filter((action) => !runsBeforeAction(action))),
+    "before-action-cannot-run",
+    "Cannot take hosts out of service",
+    (block, hosts) =>
+      `This plan changes steps that ${block} watches on ${hosts}, and adds or enables one of its "before" actions. Such an action can only run first without -engine, and if the plan knows all its settings. Apply the action first, and make the other changes in a second apply.`,
+  );
+  return [
+    ...refusals.map((refusal) => ({ ...refusal, severity: "error" as const })),
+    ...warnPerBlock(
+      listHostsOfActions(unfinished),
+      "before-action-not-in-state",
+      "Hosts will change without being taken out of service",
+      (block, hosts) =>
+        `The state shows no finished apply of this circuit on ${hosts}, so the "before" actions of ${block} will not run there. If these hosts are in service, apply the block first, and make the other changes in a second apply.`,
     ),
   ];
 }
@@ -155,29 +168,4 @@ function selectPostponed(
     const postponed = new Set(later.flat());
     return isPreceded ? own.filter(({ host }) => postponed.has(host)) : [];
   });
-}
-
-const isActiveBeforeAction = (change: PlannedChange): boolean =>
-  getActionPhase(change) === "before" && !wasSkipped(getFields(change.after));
-
-/** Returns the actions for which the plan changes a watched object that already exists on their host. */
-function selectTriggered(
-  actions: readonly PlannedChange[],
-  { changes }: Plan,
-  { resources }: Pick<LoadedConfiguration, "resources">,
-): readonly PlannedChange[] {
-  if (actions.length === 0) return [];
-  const changed = new Set(
-    changes
-      .filter(({ before, after, decision }) => {
-        const revision = getRevision(after);
-        return !isNull(before) && !isIdle(decision) && revision !== undefined && isUnknown(revision);
-      })
-      .map((change) => `${getResourceAddress(change)} ${change.host}`),
-  );
-  return actions.filter((action) =>
-    resources
-      .get(getResourceAddress(action))
-      ?.notifiers.some((watched) => changed.has(`${watched} ${action.host}`)),
-  );
 }

@@ -163,14 +163,16 @@ async function planUnderLock(
   const unfinished = options.configuration.procedure
     ? await checkUnfinishedApplies(decided.others, backend)
     : [];
-  if (hasErrors(unfinished)) return createFailedRun([...problems.all, ...unfinished], lock);
+  const maintenance = checkMaintenance(decided.plan, loaded, drainedByProcedures);
+  if (hasErrors(unfinished) || hasErrors(maintenance))
+    return createFailedRun([...problems.all, ...unfinished, ...maintenance], lock);
   const runOnceHosts = findRunOnceHosts(loaded, store.state, store.begun);
   const diagnostics = [
     ...decided.plan.diagnostics,
     ...unfinished,
     ...checkEmptiedCircuits(decided.plan, loaded),
     ...runOnceWarnings(decided.plan, loaded, { ...options, runOnceHosts }),
-    ...checkMaintenance(decided.plan, loaded, drainedByProcedures),
+    ...maintenance,
   ];
   const plan = {
     ...(saved?.fileDiffs ? restoreFileDiffs(decided.plan, saved.fileDiffs) : decided.plan),

@@ -5,8 +5,9 @@ import {
   getActionPhase,
   runsBeforeAction,
 } from "../../revision/handlers/maintenance-change.ts";
+import { isNull } from "../../values/value.ts";
 import type { ApplyOutcome, HostInMaintenance } from "../apply-outcome.ts";
-import type { Plan } from "../plan.ts";
+import type { Plan, PlannedChange } from "../plan.ts";
 import { describeHostsInMaintenance, warnPerBlock } from "./block-warnings.ts";
 import { createHasRunPredicate, getMaintenanceKey, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
@@ -19,19 +20,22 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
   const unrecorded = new Set(outcome.unrecordedHandlers);
   const failedHosts = new Set(outcome.failed.map(({ host }) => host));
   const skipped = new Set(outcome.notDone);
+  // Running an action deletes its stored instance, or stores the instance of a new one.
+  const begun = changes.filter(
+    (change) => runsBeforeAction(change) && unrecorded.has(change.address) !== isNull(change.before),
+  );
+  const begunBlocks = new Set(listHostsOfActions(begun).map(getMaintenanceKey));
   const hasRun = createHasRunPredicate(changes);
+  const isPending = (action: PlannedChange) =>
+    hasRun(action) || listHostsOfActions([action]).some((one) => begunBlocks.has(getMaintenanceKey(one)));
   const hosts = listHostsOfActions(
     changes.filter((change) =>
       getActionPhase(change) === "after"
-        ? unrecorded.has(change.address) && hasRun(change)
+        ? unrecorded.has(change.address) && isPending(change)
         : failedHosts.has(change.host) && !skipped.has(change.address) && drainsRemovedHost(change),
     ),
   );
-  const ran = new Set(
-    changes
-      .filter((change) => runsBeforeAction(change) && unrecorded.has(change.address))
-      .map(({ address }) => address),
-  );
+  const ran = new Set(begun.map(({ address }) => address));
   // The `after` actions follow the creation of these instances, so the apply still counts as incomplete.
   const notDone = outcome.notDone.filter((address) => !ran.has(address));
   if (hosts.length === 0) return { ...outcome, notDone };

@@ -14,6 +14,7 @@ import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { compareKeys } from "../state/write-state.ts";
 import { blameHost } from "./failed-hosts.ts";
+import { withFirstDrains } from "./first-drains.ts";
 import { withInstanceLocation } from "./instance-diagnostics.ts";
 import { withoutLateDrains } from "./late-drains.ts";
 import { markIdleHandlers } from "./mark-idle-handlers.ts";
@@ -67,7 +68,8 @@ export async function reviewInstances(
   };
   const notifiers = planning.shard?.importNotifiers(decided.filter((one) => !isDeletion(one)));
   const notified = withMovedNotifications(decided, planning.moves, getSuccessor);
-  const instances = markIdleHandlers(withoutLateDrains(notified), getSuccessor, notifiers);
+  const marked = markIdleHandlers(withoutLateDrains(notified), getSuccessor, notifiers);
+  const instances = withFirstDrains(marked, planning.loaded);
   const final = instances.map(({ decision }, i) =>
     decision === own[i]!.decision ? own[i]! : { ...own[i]!, decision },
   );

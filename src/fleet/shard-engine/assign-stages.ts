@@ -112,7 +112,9 @@ function listEarlyCheckingShards(input: StageInput, deleteDependencies: Dependen
   const prerequisites = new Set([...deleteDependencies.values()].flat());
   const deletions = new Set(listEarlyDeletions(input));
   const replaced = new Set(
-    [...deletions].filter(({ decision }) => decision.action === "replace").map(({ loaded }) => loaded!),
+    [...deletions]
+      .filter(({ decision }) => decision.action === "replace" || decision.runsAhead)
+      .map(({ loaded }) => loaded!),
   );
   const predecessors = new Set([...replaced].flatMap(({ allPredecessors }) => allPredecessors));
   const mayBlock = (one: PlannedInstance): boolean =>

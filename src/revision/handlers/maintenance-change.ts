@@ -25,9 +25,10 @@ export const getActionPhase = ({
 }: Omit<ActionChange, "decision">): MaintenancePhase | undefined =>
   type.endsWith("_action") ? (getMaintenancePhase(after) ?? getMaintenancePhase(before)) : undefined;
 
-/** Checks whether a change runs a `before` action, which happens when it deletes or replaces the stored instance. */
+/** Checks whether a change runs a `before` action, which normally happens when it deletes or replaces the stored instance. */
 export function runsBeforeAction(change: Omit<ActionChange, "after">): boolean {
-  const { action, keeps } = change.decision;
+  const { action, keeps, runsAhead } = change.decision;
+  if (runsAhead) return true;
   if ((action !== "delete" && action !== "replace") || keeps !== undefined || isIdle(change.decision))
     return false;
   const { type, before } = change;

@@ -95,7 +95,7 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
   });
 
   test("does not drain a host in the apply that turns the condition false", async () => {
-    const { logOf, apply } = createProject(runner);
+    const { logOf } = createProject(runner);
     const text = (release: number, when: boolean) =>
       shop({
         release,
@@ -105,8 +105,7 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
       });
     await logOf(text(1, true));
     expect(await logOf(text(2, false))).toEqual(web1("build", "restart", "healthy"));
-    const { output } = await apply(text(3, true));
-    expect(output).toContain("without being taken out of service");
+    expect(await logOf(text(3, true))).toEqual(web1("drain", "build", "restart", "ready", "healthy"));
     expect(await logOf(text(4, true))).toEqual(web1("drain", "build", "restart", "ready", "healthy"));
   });
 
@@ -129,5 +128,17 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     const refusal = await run(1, "plan", "-step=unit");
     expect(refusal).toContain("Add -step=build to include it.");
     expect(refusal).not.toContain("-exclude");
+  });
+});
+
+describe.each(selectRunners("driven", "plain"))("$title", { timeout: 600_000 }, (runner) => {
+  test("refuses a new block together with a change, and accepts them one after the other", async () => {
+    const { logOf, configure, run } = createProject(runner);
+    await logOf(shop({ maintenance: null }));
+    await configure(shop({ release: 2 }));
+    expect(await run(1, "apply", "-auto-approve")).toContain("Cannot take hosts out of service");
+    expect(takeLog()).toEqual([]);
+    expect(await logOf(shop())).toEqual(web1("healthy", "ready"));
+    expect(await logOf(shop({ release: 2 }))).toEqual(web1(...change));
   });
 });

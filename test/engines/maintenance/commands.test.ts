@@ -146,14 +146,4 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     await logOf(shop({ release: 2 }), "drain");
     expect(await logOf(shop({ release: 2 }).replace('"drain"', '"leave"'))).toEqual(web1(...change.slice(2)));
   });
-
-  test("warns that a new block cannot drain ahead of the changes in the same plan", async () => {
-    const { apply } = createProject(runner);
-    const warning = "Hosts will change without being taken out of service";
-    await apply(shop({ maintenance: null }));
-    const { output } = await apply(shop({ release: 2 }));
-    expect(output).toContain(warning);
-    expect(output).not.toMatch(/in maintenance|maintenance is unfinished/i);
-    expect((await apply(shop({ release: 3 }))).output).not.toContain(warning);
-  });
 });

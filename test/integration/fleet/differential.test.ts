@@ -88,3 +88,11 @@ test("keeps the stored dependencies of unselected hosts, whether or not their sh
   const limited: Round = { ...healthy("a"), omitted: ["keyed"], options: { selection: { limit: ["w1"] } } };
   await compareRuns({ ...plain, used: ["keyed", "runner"], rounds: [limited] });
 });
+
+test("drains the hosts for a maintenance block that is added together with a change", async () => {
+  const rounds: Round[] = [{ ...healthy("a"), omitted: ["maintenance"] }, healthy("b")];
+  const results = await compareRuns({ ...plain, used: ["maintenance"], rollout: "batch = 2", rounds });
+  const { plan, outcome } = results[2]!;
+  expect(plan!.changes.some(({ decision }) => decision.runsAhead)).toBe(true);
+  expect([outcome!.failed, outcome!.notDone]).toEqual([[], []]);
+});

@@ -188,7 +188,7 @@ function inExecutionOrder(changes: readonly PlannedChange[]): readonly PlannedCh
   if (first.length === 0) return changes;
   // Deletions are already listed in the order in which they run.
   const replaced = Map.groupBy(
-    first.filter(({ decision }) => decision.action === "replace"),
+    first.filter(({ decision }) => decision.action !== "delete"),
     ({ member }) => member,
   );
   return [

@@ -181,6 +181,7 @@ async function planInSession(
   });
   if (hasErrors(problems)) return createRunWithoutPlan([...diagnostics, ...problems], session);
   const maintenance = checkMaintenance({ ...plan, ...rollouts }, loaded, drainedByProcedures);
+  if (hasErrors(maintenance)) return createRunWithoutPlan([...diagnostics, ...maintenance], session);
   const shown = { ...plan, ...rollouts, diagnostics: [...plan.diagnostics, ...maintenance] };
   const unavailable = checkUnreachedHosts(taken);
   if (mode === "destroy" && unavailable) return createRunWithoutPlan([...diagnostics, unavailable], session);

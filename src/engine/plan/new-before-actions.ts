@@ -1,0 +1,90 @@
+/**
+ * @module Finds the `before` actions that are new or newly enabled while the plan changes a step that they watch. They
+ * have no stored instance whose deletion would run them (rule C16).
+ */
+
+import { isIdle } from "../../revision/forecast.ts";
+import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
+import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
+import { isNull, isUnknown } from "../../values/value.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import {
+  findPendingAfterActions,
+  getMaintenanceKey,
+  listHostsOfActions,
+} from "../maintenance/hosts-in-maintenance.ts";
+import type { PlannedChange } from "../plan.ts";
+import { getResourceAddress } from "../step-address.ts";
+import { getRevision } from "./idle-revisions.ts";
+
+type Resources = Pick<LoadedConfiguration, "resources">;
+
+/** The new `before` actions that a plan triggers, by the condition of their hosts. */
+export interface NewBeforeActions {
+  /** The actions that must run, because the circuit has been applied to the host. */
+  readonly inService: readonly PlannedChange[];
+  /** The actions of hosts whose first apply may not have finished. They could fail for lack of the service. */
+  readonly unfinished: readonly PlannedChange[];
+}
+
+/** @param changes the changes of a plan, in dependency order */
+export function findNewBeforeActions(changes: readonly PlannedChange[], loaded: Resources): NewBeforeActions {
+  const candidates = changes.filter((change) => isActiveBeforeAction(change) && isNew(change));
+  if (candidates.length === 0) return { inService: [], unfinished: [] };
+  // A maintenance that has begun has deleted its `before` actions, but not its record.
+  const records = changes.filter(({ type, before }) => type === maintenanceRecordType && !isNull(before));
+  const drained = listBlocks(findPendingAfterActions(changes)).intersection(listBlocks(records));
+  const undrained = candidates.filter((action) => listBlocks([action]).isDisjointFrom(drained));
+  const members = Map.groupBy(changes.filter(isConfiguredMember), getCircuitOnHost);
+  const { inService = [], unfinished = [] } = Object.groupBy(
+    selectTriggered(undrained, changes, loaded),
+    (action) =>
+      hasFinishedAnApply(members.get(getCircuitOnHost(action)) ?? []) ? "inService" : "unfinished",
+  );
+  return { inService, unfinished };
+}
+
+export const isActiveBeforeAction = (change: PlannedChange): boolean =>
+  getActionPhase(change) === "before" && !isNull(change.after) && !wasSkipped(getFields(change.after));
+
+const isNew = ({ before }: PlannedChange): boolean => isNull(before) || wasSkipped(getFields(before));
+
+const listBlocks = (actions: Parameters<typeof listHostsOfActions>[0]): ReadonlySet<string> =>
+  new Set(listHostsOfActions(actions).map(getMaintenanceKey));
+
+const getCircuitOnHost = ({ circuit, host }: PlannedChange): string => `${circuit} ${host}`;
+
+const isConfiguredMember = (change: PlannedChange): boolean =>
+  !isNull(change.after) && change.type !== maintenanceRecordType && getActionPhase(change) === undefined;
+
+/** Checks whether the state has a handler of the circuit or its last member, which an apply only reaches at its end. */
+function hasFinishedAnApply(members: readonly PlannedChange[]): boolean {
+  const isStored = ({ before, prior }: PlannedChange) => !isNull(before) && !prior?.tainted;
+  const isOwnHandler = ({ role, address }: PlannedChange) =>
+    role === "handler" && !address.startsWith("module.");
+  return [...members.filter(isOwnHandler), ...members.slice(-1)].some(isStored);
+}
+
+/** Returns the actions for which the plan changes a watched object that already exists on their host. */
+export function selectTriggered(
+  actions: readonly PlannedChange[],
+  changes: readonly PlannedChange[],
+  { resources }: Resources,
+): readonly PlannedChange[] {
+  if (actions.length === 0) return [];
+  const changed = new Set(
+    changes
+      .filter(({ before, after, decision }) => {
+        const revision = getRevision(after);
+        return !isNull(before) && !isIdle(decision) && revision !== undefined && isUnknown(revision);
+      })
+      .map((change) => `${getResourceAddress(change)} ${change.host}`),
+  );
+  return actions.filter((action) =>
+    resources
+      .get(getResourceAddress(action))
+      ?.notifiers.some((watched) => changed.has(`${watched} ${action.host}`)),
+  );
+}
