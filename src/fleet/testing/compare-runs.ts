@@ -187,10 +187,8 @@ function takeChanges({ done, hosts }: MemoryHosts, { policy, used }: Story) {
 function withoutSecondRuns(lines: readonly string[]): readonly string[] {
   let followsDeletion = false;
   return lines.filter((line) => {
-    if (!line.startsWith("lb ")) return true;
-    const isSecondRun = followsDeletion && line === "lb service unit4";
-    followsDeletion = /^lb drop b\w-/.test(line);
-    return !isSecondRun;
+    if (/^lb (put|drop) b\w-/.test(line)) followsDeletion = line.startsWith("lb drop");
+    return !followsDeletion || line !== "lb service unit4";
   });
 }
 
