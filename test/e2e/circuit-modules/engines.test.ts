@@ -172,7 +172,8 @@ circuit "web" {
       const called = readFileSync(app, "utf8");
       const call = `module "app" {\n source = "./modules/app"\n sites = ["old"]\n}\n`;
       writeFileSync(app, called.replace('circuit "app" {', `$&\n${own}`));
-      await run(0, call, "apply", "-auto-approve");
+      // The host still has the files of the earlier tests, so the command needs a choice.
+      await run(0, call, "apply", "-auto-approve", "-replace=module.app.app/version");
       expect(await events()).toEqual(["restart", ""]);
       const before = await lines("stat -c '%i %z' /srv/*");
       writeFileSync(app, called);
