@@ -376,6 +376,32 @@ handler "early" {\nservice {\nname = "lab-web"\naction = "reload"\n}\nrestore_on
     expect(await sh(`ls -A ${path}; rmdir ${path}`)).toBe("");
   });
 
+  test("restores the attributes of a batch of files, and leaves the file of a skipped step alone", async () => {
+    const steps = (content: string) =>
+      ["a", "b", "c", "d"].map((name) => file(name, `/srv/app/${name}`, content)).join("");
+    const readAttributes = () => sh("cd /srv/app; getfacl -c a; getfattr -d b");
+    await sh("apt-get install -qy acl attr");
+    await applyAndSettle(steps("fine"));
+    await sh("cd /srv/app; setfacl -m u:plain:r a; setfattr -n user.note -v kept b; mount --bind -o ro c c");
+    onTestFinished(async () => void (await sh("umount /srv/app/c")));
+    const attributes = await readAttributes();
+    expect(await applyAndFail(steps("other"))).toMatch(/restored these files: \S+a \S+b They/);
+    expect(await sh("cat /srv/app/?")).toBe("fine\nfine\nfine\nfine");
+    expect(await readAttributes()).toBe(attributes);
+    expect(await sh("ls /var/lib/conn3x-restore/* | grep -c '^saved' || :")).toBe("0");
+  });
+
+  test("a full directory for old versions blocks the change, and the error names the way out", async () => {
+    const store = "/var/lib/conn3x-restore";
+    await sh(`mkdir ${store}; mount -t tmpfs -o size=4k,mode=700 none ${store}; echo >${store}/filler`);
+    onTestFinished(async () => void (await sh(`umount ${store}`)));
+    expect(await applyAndFail(config("better"))).toMatch(
+      /No space left on device.*saved in \/var\/lib\/conn3x-restore\..*restore_on_failure = false/,
+    );
+    await expectServing("good");
+    expect(await sh(`ls ${store}`)).toBe("filler");
+  });
+
   test("an ignored failure restores nothing", async () => {
     const ignored = file("new", "/srv/app/new", "fine", "ignore_errors = true").replace(
       "content",
@@ -545,9 +571,9 @@ chmod +x /usr/local/bin/cp; rm -f /srv/stage`);
     const link =
       'step "link" {\nlink {\npath = "/srv/app/link"\ntarget = "x"\n}\nnotify = [handler.restart]\n}\n';
     await applyAndFail(config("good") + file("own", "/srv/app/own", "typo") + link);
-    expect(await sh("rm /usr/local/bin/cp; cat /srv/app/link; sort -u /srv/stage; stat -c %U /srv/app/*")).toBe(
-      "mine\n700\nplain\nplain",
-    );
+    expect(
+      await sh("rm /usr/local/bin/cp; cat /srv/app/link; sort -u /srv/stage; stat -c %U /srv/app/*"),
+    ).toBe("mine\n700\nplain\nplain");
   });
 
   test("restores an edit that someone has made after a failed validation", async () => {
