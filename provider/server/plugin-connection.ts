@@ -67,11 +67,12 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
   });
   addProviderService(server, (call, request) => handleRpc(call, request, open, { log, faults }));
   let confirming: Promise<void> | undefined;
-  const services = addPluginServices(server, () => {
-    // An engine that is killed sends no shutdown request.
+  // An engine that is killed sends no shutdown request.
+  const confirmApply = async (): Promise<void> => {
     confirming = context?.then(({ provider }) => provider.confirmApply?.()).catch(() => undefined);
-    onShutdown();
-  });
+    await confirming;
+  };
+  const services = addPluginServices(server, confirmApply, onShutdown);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   injector.injectConnection(socket);
 

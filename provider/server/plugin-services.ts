@@ -62,9 +62,14 @@ export interface GoPluginGrpcServices {
 /**
  * Registers go-plugin's controller, broker, stdio and health services on a server.
  *
+ * @param finish called before the server responds to the shutdown request, after which the client waits only two seconds
  * @param shutdown called after the server has responded to the client's shutdown request
  */
-export function addPluginServices(server: Server, shutdown: () => void): GoPluginGrpcServices {
+export function addPluginServices(
+  server: Server,
+  finish: () => Promise<void>,
+  shutdown: () => void,
+): GoPluginGrpcServices {
   const openStreams = new Set<{ end(): void }>();
   const keepOpen = (
     stream: ServerDuplexStream<Buffer, Buffer> | ServerWritableStream<Buffer, Buffer>,
@@ -77,7 +82,8 @@ export function addPluginServices(server: Server, shutdown: () => void): GoPlugi
   server.addService(
     { Shutdown: defineRawMethod("plugin.GRPCController", "Shutdown") },
     {
-      Shutdown: (_: unknown, reply: sendUnaryData<Buffer>) => {
+      Shutdown: async (_: unknown, reply: sendUnaryData<Buffer>) => {
+        await finish();
         reply(null, empty);
         shutdown();
       },

@@ -52,6 +52,7 @@ import { maskRequest } from "./hosts/mask-request.ts";
 import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
+import { finishHolds, recordFailure } from "./network/finish-holds.ts";
 import { recordPeer } from "./objects/object-peers.ts";
 import { deleteSavedOrigins } from "./ownership/origin-records.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
@@ -150,6 +151,7 @@ export function createProvider({
     restarts: createRestartTracker(writes.changeCount),
     finalChecks: new Map(),
     restores: new RestoreRecords(),
+    fileHolds: new Map(),
     stopping: stopping.signal,
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
@@ -186,7 +188,10 @@ export function createProvider({
         request,
         addCopyReports(context, copyReports, response),
       );
-      const diagnostics = advised.diagnostics.map(withoutFailureCause);
+      const diagnostics = [
+        ...advised.diagnostics.map(withoutFailureCause),
+        ...recordFailure(context, request, advised),
+      ];
       const recorded = storedGroups.record(getKind(type), advised, request.instance?.host);
       return masks.response({ ...recorded, diagnostics }, [response.state]);
     };
@@ -316,7 +321,8 @@ export function createProvider({
       const diagnostics = handler ? await restoreUnfinished(context, handler, change) : [];
       return finish({ state: request.prior, private: request.plannedPrivate, diagnostics }).diagnostics;
     },
-    runFinalChecks: async () => secrets.hide(await runFinalChecks(context), []),
+    runFinalChecks: async () =>
+      secrets.hide([...(await finishHolds(context)), ...(await runFinalChecks(context))], []),
     hasDeferredStart: (type, planned) => hasDeferredStart(context, getKind(type), planned),
     async prefetch(request, followsChanges) {
       const { prepared, finish } = prepareApply(request);
@@ -354,7 +360,9 @@ export function createProvider({
       return masks.response(await importResource(context, type, id, login, configured));
     },
     waitForOtherPlans: () => context.walk.removals.waitUnlessCrowded(),
-    confirmApply: () => deleteSavedOrigins(context),
+    async confirmApply() {
+      await Promise.all([deleteSavedOrigins(context), finishHolds(context)]);
+    },
     stop() {
       stopping.abort();
     },

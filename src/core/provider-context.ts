@@ -19,6 +19,7 @@ import type { RestartTracker } from "./handlers/restart-tracker.ts";
 import type { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
+import type { HostHolds } from "./network/host-holds.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { ProviderSettings } from "./provider-settings.ts";
 import type { AnsibleScans } from "./read/ansible-inputs.ts";
@@ -61,6 +62,8 @@ export interface ProviderContext {
   /** The checks that steps have requested for the end of the apply, by host and script. */
   readonly finalChecks: Map<string, PendingFinalCheck>;
   readonly restores: RestoreRecords;
+  /** The rollback timers of the changed network and firewall files, by host. */
+  readonly fileHolds: Map<Route, HostHolds>;
   /** The hasher for write-only values, which are never stored in plain text. */
   readonly hashes: SecretHasher;
   /** The signal that is aborted when the run is interrupted. */

@@ -316,6 +316,8 @@ export interface ApplyRequest {
   readonly keepsAccess?: boolean;
   /** The stored instance that a handler replaces, unless the user has requested that. Only the embedded engine sends it. */
   readonly lastRun?: Value | undefined;
+  /** Whether the run continues after a failure of the step. Only the embedded engine sends it. */
+  readonly ignoresErrors?: boolean;
   /** Checks whether a handler of the instance's service runs later in this apply. Only the embedded engine sends it (rule C25). */
   readonly precedesHandler?: (() => boolean) | undefined;
   /** Whether `prior` is an object without a sensitive setting outside its login. Only the embedded engine sends it (rule C24). */

@@ -24,6 +24,7 @@ import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts"
 import { Unknown } from "../../src/values/value.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { contracts } from "./kinds.ts";
+import { invalidRollbacks } from "./shared-cases.ts";
 
 /** A provider that fails the test if it tries to connect to a host. */
 const provider = createProvider({
@@ -134,6 +135,7 @@ const listInvalidVerifications = ({ blocks }: BlockSchema, block: string) =>
 describe.each([...kinds.keys()])("%s", (type) => {
   const ownRows = [
     ...contracts.get(type)!.invalid,
+    ...("rollback_timeout" in kinds.get(type)!.schema.attributes ? invalidRollbacks : []),
     ...["check", "verify"].flatMap((block) => listInvalidVerifications(kinds.get(type)!.schema, block)),
   ];
   const sshRows = invalidSshBlocks.map(([ssh, path]): [PlainObject, string] => [

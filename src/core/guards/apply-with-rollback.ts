@@ -13,6 +13,7 @@ import {
   rollBack,
 } from "./pending-change.ts";
 import type { WarningReporter } from "./reconnect-after-user-change.ts";
+import { runUnconfirmedChange } from "./run-unconfirmed-change.ts";
 
 /**
  * Applies a change that could break SSH access, then opens a new SSH connection to test it. The change is rolled back
@@ -28,14 +29,17 @@ export async function applyWithRollback(
 ): Promise<void> {
   const otherPorts = ports.includes(getCurrentPort(session)) ? [] : ports;
   const pending = createPendingChange(session, otherPorts.length);
-  // Use the remote shell that is already open, because the change may prevent new SSH channels from opening.
-  await run({
-    do: "script",
-    script: beginUnconfirmedChange({ ...pending, change, undo }),
-    purpose,
-    dedicatedChannel: false,
+  const script = beginUnconfirmedChange({ ...pending, change, undo });
+  await runUnconfirmedChange(session, reportWarning, {
+    // Use the remote shell that is already open, because the change may prevent new SSH channels from opening.
+    begin: () => run({ do: "script", script, purpose, dedicatedChannel: false }),
+    // The same script has made the change.
+    modify: () => Promise.resolve(),
+    async confirm() {
+      const refusal = await confirmOverNewLogin(session, pending, otherPorts);
+      if (refusal !== undefined) throw lockoutFailure(session, purpose, refusal);
+      return true;
+    },
+    rollBack: async () => (await rollBack(session, pending)).text,
   });
-  const refusal = await confirmOverNewLogin(session, pending, otherPorts, reportWarning);
-  if (refusal !== undefined)
-    throw lockoutFailure(session, purpose, refusal, (await rollBack(session, pending)).text);
 }

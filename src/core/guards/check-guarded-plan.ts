@@ -11,7 +11,7 @@ import type { Operation } from "../../resources/framework/operation.ts";
 import type { SideEffects } from "../../resources/framework/plan-context.ts";
 import { downgradePersistentErrors, markPersistent } from "../../resources/framework/setting-diagnostics.ts";
 import { buildApplyOperations, buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
-import { needsSshdRestart } from "../../resources/index.ts";
+import { type GuardFinding, needsSshdRestart } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWithin } from "../../values/host-path.ts";
@@ -24,6 +24,7 @@ import { unrepeatableError } from "../network/network-load.ts";
 import { planNetworkHandler } from "../network/plan-network-handler.ts";
 import { decideStoredRemoval, getRemovalEvidence } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
+import { getChangeKey } from "../plan/earlier-changes.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -169,11 +170,9 @@ async function checkOnHost(
   const { context, session, kind } = step;
   if ((await findGuardedChange(step, object)) === undefined) return nothingToReport;
   const operations = await operate(await context.facts.read(session, kind, object, "plan_create"), step);
-  const hasOthers =
-    mayFollow ||
-    context.plannedChanges
-      .on(getRoute(session))
-      .changes.hasOthers(`${kind.type} ${JSON.stringify(object.id)}`);
+  const { changes } = context.plannedChanges.on(getRoute(session));
+  const ownKey = getChangeKey(kind.type, object.id);
+  const hasOthers = mayFollow || changes.hasOthers(ownKey);
   // A step that is refused now can only be applied if an earlier step removes the cause.
   const isRefused = operations?.some((one) => one.do === "refuse") === true;
   if (isRefused && !hasOthers) return nothingToReport;
@@ -198,7 +197,17 @@ async function checkOnHost(
     const text = `This step can change ${change.subject}, and the plan cannot determine the result.`;
     return { diagnostics: [accessWarning({ type: "unverified", text }, change)] };
   }
-  const findings = listFindings(change, inspected).filter(({ type }) => !isConfirmed || type === "invalid");
+  const all = listFindings(change, inspected);
+  const closed = isNetwork ? all.find(({ type }) => type === "lockout") : undefined;
+  if (closed !== undefined && (isConfirmed || object.rollback_timeout !== 0)) {
+    const error = closedLoginError(closed, isConfirmed, hidesOutput);
+    // Only a step that moves sshd or edits the same file can resolve this. The apply then checks the rules again.
+    const mayResolve = (key: string) =>
+      key.includes("ssh") || change.paths.some((path) => key.includes(path));
+    const isUncertain = changes.listOthers(ownKey).some(mayResolve);
+    return { diagnostics: downgradePersistentErrors([markPersistent(error)], isUncertain) };
+  }
+  const findings = all.filter(({ type }) => !isConfirmed || type === "invalid");
   const invalid = findings.filter(({ type }) => type === "invalid");
   const outcome = describeInvalidOutcome(isNetwork, isConfirmed);
   const errors = invalid
@@ -214,6 +223,13 @@ async function checkOnHost(
   const diagnostics = shown.map((one) => accessWarning(one, change, hidesOutput));
   if (!needsSshdRestart(inspected)) return { diagnostics };
   return { diagnostics, besides: { text: ["restarts sshd to test a new login"], removes: [] } };
+}
+
+/** Returns the error for rules that certainly block the login, whichever step, handler or boot loads them. */
+function closedLoginError(finding: GuardFinding, hasHandler: boolean, hidesOutput: boolean): Diagnostic {
+  const optOut = hasHandler ? "" : " To write these rules anyway, set rollback_timeout = 0 in this step.";
+  const text = `${finding.text} Accept that port in the file.${optOut}`;
+  return invalidContentError({ ...finding, text }, hidesOutput);
 }
 
 /** Describes what the apply does with content that its program rejects. */

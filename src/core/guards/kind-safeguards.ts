@@ -7,6 +7,7 @@ import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import {
   findServicesByPath,
+  findServicesByUnit,
   isNetworkPath,
   type NetworkService,
 } from "../../resources/framework/network-services.ts";
@@ -152,6 +153,13 @@ export const mayBeStockFile = isOneOf("file");
 
 /** Checks whether applying a step of a resource type runs a script from the configuration. */
 export const runsUserScript = (type: string): boolean => findSafety(type)?.repair === "script";
+
+/** Checks whether a step may load any changed file of the network or the firewall, as a command or a reboot does. */
+export const mayLoadAnyFile = ({ type }: StepKind): boolean => runsUserScript(type) || isReboot(type);
+
+/** Checks whether a `service` handler acts on a service of the network or the firewall. */
+export const controlsNetworkService = ({ name }: PlainObject): boolean =>
+  findServicesByUnit(String(name)).length > 0;
 
 /** Checks whether a host on which a step is up to date must have been configured, which lets `-adopt` skip its commands. */
 export function provesConfiguration(type: string, read: (setting: string) => unknown): boolean {

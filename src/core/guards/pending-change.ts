@@ -1,6 +1,5 @@
 /** @module Confirms or rolls back a change that the host would otherwise roll back when its timer expires. */
 import { randomBytes } from "node:crypto";
-import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   confirmChange,
   type PendingChange,
@@ -12,7 +11,6 @@ import { HostError, type ReadOnlySession, type Session } from "../../host/ssh/in
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { isLoginRefusal, lockoutError } from "./login-failure.ts";
-import { renewMatchingLogins, type WarningReporter } from "./reconnect-after-user-change.ts";
 
 /**
  * Returns the identifier, directory and rollback delay of a new change.
@@ -43,30 +41,18 @@ export const canLoseHost = (session: ReadOnlySession): boolean =>
 export const getCurrentPort = ({ login, access }: ReadOnlySession): number =>
   access.current()?.port ?? login.port;
 
+/** Returns the address that the session currently connects to. */
+export function getCurrentAddress({ login, access }: ReadOnlySession): string {
+  const { address, movedAddress = address } = access.describeLogin?.().login ?? login;
+  return movedAddress;
+}
+
 /**
- * Opens a new SSH connection and uses it to cancel the pending rollback. The run's other sessions then reconnect too.
+ * Opens a new SSH connection and uses it to cancel the pending rollback.
  *
  * @returns undefined on success, or the reason for the failure
  */
 export async function confirmOverNewLogin(
-  session: ReadOnlySession,
-  change: PendingChange,
-  otherPorts: readonly number[],
-  reportWarning: WarningReporter,
-): Promise<Error | undefined> {
-  const oldPort = getCurrentPort(session);
-  const refusal = await logInAndConfirm(session, change, otherPorts);
-  if (refusal !== undefined) return refusal;
-  const port = getCurrentPort(session);
-  if (port !== oldPort) {
-    const detail = `${session.login.host} now accepts SSH connections on port ${port}, and this run continues on that port. Set port = ${port} in the host's ssh settings before the next run.`;
-    reportWarning?.(warningDiagnostic("ssh-port-changed", "SSH port has changed", detail));
-  }
-  await renewMatchingLogins(session, (other) => other !== session.access, reportWarning);
-  return undefined;
-}
-
-async function logInAndConfirm(
   { access }: ReadOnlySession,
   change: PendingChange,
   otherPorts: readonly number[],
@@ -114,15 +100,9 @@ export async function rollBack(session: Session, change: PendingChange): Promise
  * Returns the error for a change after which a new login failed.
  *
  * @param purpose a verb phrase that describes the change
- * @param outcome sentences about the rollback and the next step
  */
-export function lockoutFailure(
-  { login }: ReadOnlySession,
-  purpose: string,
-  refusal: Error,
-  outcome: string,
-): InstanceFailure {
+export function lockoutFailure({ login }: ReadOnlySession, purpose: string, refusal: Error): InstanceFailure {
   const advice = refusal instanceof HostError && refusal.code === "algorithms" ? `\n${refusal.advice}` : "";
-  const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal.message}${advice}\n${outcome}`;
+  const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal.message}${advice}`;
   return new InstanceFailure(lockoutError(detail));
 }

@@ -44,6 +44,7 @@ import {
   lockoutFailure,
   rollBack,
 } from "./pending-change.ts";
+import { runUnconfirmedChange } from "./run-unconfirmed-change.ts";
 import { buildSnapshot } from "./snapshot.ts";
 
 /** The number of new ports on which a login is tried after sshd has moved. */
@@ -75,11 +76,8 @@ export const protectChange = <T>(
     forgetGuardedPaths(step.context, step.session),
   );
 
-async function modifyAndTest<T>(
-  { context, session, progress }: HostChange,
-  change: GuardedChange,
-  modify: () => Promise<T>,
-): Promise<T> {
+function modifyAndTest<T>(step: HostChange, change: GuardedChange, modify: () => Promise<T>): Promise<T> {
+  const { session, progress } = step;
   const { subject, guards, login } = change;
   const writer = getHousekeepingWriter(session);
   // These scripts leave the step's object alone, so they do not count as its progress.
@@ -91,60 +89,69 @@ async function modifyAndTest<T>(
     isPrivileged(session),
   );
   const doneBefore = progress.done;
-  const undo = async () => {
-    const { isRestored, text } = await rollBack(writer, pending);
-    if (!isRestored) return text;
-    if (!isFullySaved(change)) return `Only the changes to ${subject} were rolled back.`;
-    progress.done = doneBefore;
-    return text;
-  };
-
-  await run(`save ${subject}`, buildBeginning(change, pending));
-  let result: T;
   let inspected: InspectedChange;
-  try {
-    const before = await inspectObjects(session, change);
-    result = await modify();
-    inspected = { before, after: await inspectObjects(session, change), login };
-    const invalid = listFindings(change, inspected).find(({ type }) => type === "invalid");
-    if (invalid !== undefined)
-      throw new InstanceFailure(invalidContentError(invalid, progress.hidesOutput === true));
-    if (needsSshdRestart(inspected)) await run("restart sshd", buildSshdRestart(pending.directory));
-  } catch (error) {
-    // A rollback would overwrite the other process's edit, and this step has changed nothing.
-    if (isEditConflict(error) && progress.done === doneBefore) {
-      await run("cancel the rollback", script`${confirmChange(pending)} || :`);
-      throw error;
-    }
-    const outcome = await undo();
-    if (!(error instanceof InstanceFailure)) throw error;
-    throw new InstanceFailure({ ...error.diagnostic, detail: `${error.diagnostic.detail}\n${outcome}` });
-  }
+  let isLockout = false;
+  return runUnconfirmedChange(session, progress.note, {
+    begin: () => run(`save ${subject}`, buildBeginning(change, pending)),
+    async modify() {
+      const before = await inspectObjects(session, change);
+      const result = await modify();
+      inspected = { before, after: await inspectObjects(session, change), login };
+      const invalid = listFindings(change, inspected).find(({ type }) => type === "invalid");
+      if (invalid !== undefined)
+        throw new InstanceFailure(invalidContentError(invalid, progress.hidesOutput === true));
+      if (needsSshdRestart(inspected)) await run("restart sshd", buildSshdRestart(pending.directory));
+      return result;
+    },
+    async confirm() {
+      if (needsNewLogin(change, inspected)) {
+        await run("start the rollback timer", finishChange(pending));
+        const ports = needsSshdRestart(inspected) ? listSshPorts(inspected.after) : [];
+        const otherPorts = ports.filter((port) => port !== getCurrentPort(session)).slice(0, maxOtherPorts);
+        const refusal = await confirmOverNewLogin(session, pending, otherPorts);
+        if (refusal === undefined) return true;
+        isLockout = !acceptNewHostKey(step, change, inspected, refusal);
+        if (isLockout) throw lockoutFailure(session, `change ${subject}`, refusal);
+      }
+      await run("confirm the change", confirmChange(pending));
+      return false;
+    },
+    async rollBack(error) {
+      // A rollback would overwrite the other process's edit, and this step has changed nothing.
+      if (isEditConflict(error) && progress.done === doneBefore) {
+        await run("cancel the rollback", script`${confirmChange(pending)} || :`);
+        return undefined;
+      }
+      const { isRestored, text } = await rollBack(writer, pending);
+      const isPartial = isRestored && !isFullySaved(change);
+      if (isRestored && !isPartial) progress.done = doneBefore;
+      const outcome = isPartial ? `Only the changes to ${subject} were rolled back.` : text;
+      return isLockout ? `${outcome}\n${lockoutAdvice}` : outcome;
+    },
+  });
+}
 
-  if (needsNewLogin(change, inspected)) {
-    await run("start the rollback timer", finishChange(pending));
-    const ports = needsSshdRestart(inspected) ? listSshPorts(inspected.after) : [];
-    const otherPorts = ports.filter((port) => port !== getCurrentPort(session)).slice(0, maxOtherPorts);
-    const refusal = await confirmOverNewLogin(session, pending, otherPorts, progress.note);
-    if (refusal === undefined) return result;
-    const host = getRoute(session);
-    if (!change.isMerged && onlyReplacesHostKey(change, inspected))
-      context.machines.hostsWithNewKeys.add(host);
-    const isExpected =
-      refusal instanceof HostError &&
-      refusal.code === "host_key_changed" &&
-      context.machines.hostsWithNewKeys.has(host);
-    if (!isExpected)
-      throw lockoutFailure(session, `change ${subject}`, refusal, `${await undo()}\n${lockoutAdvice}`);
-    const type = session.access.current()?.hostKey?.split(" ")[0];
-    const keys = inspected.after.lines("host-keys");
-    const newKey = keys.find((key) => key.startsWith(`${type} `)) ?? keys[0];
-    if (newKey !== undefined) session.access.recordHostKey?.(newKey);
-    const detail = `This run has replaced a host key of ${session.login.host}, so Conn3x could not test a new login. This run continues over its existing connection. Update host_key or known_hosts before the next run.`;
-    progress.note?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
-  }
-  await run("confirm the change", confirmChange(pending));
-  return result;
+/** Checks whether a login has failed only because this run has replaced a host key. If so, it records the key and warns. */
+function acceptNewHostKey(
+  { context, session, progress }: HostChange,
+  change: GuardedChange,
+  inspected: InspectedChange,
+  refusal: Error,
+): boolean {
+  const host = getRoute(session);
+  if (!change.isMerged && onlyReplacesHostKey(change, inspected)) context.machines.hostsWithNewKeys.add(host);
+  const isExpected =
+    refusal instanceof HostError &&
+    refusal.code === "host_key_changed" &&
+    context.machines.hostsWithNewKeys.has(host);
+  if (!isExpected) return false;
+  const type = session.access.current()?.hostKey?.split(" ")[0];
+  const keys = inspected.after.lines("host-keys");
+  const newKey = keys.find((key) => key.startsWith(`${type} `)) ?? keys[0];
+  if (newKey !== undefined) session.access.recordHostKey?.(newKey);
+  const detail = `This run has replaced a host key of ${session.login.host}, so Conn3x could not test a new login. This run continues over its existing connection. Update host_key or known_hosts before the next run.`;
+  progress.note?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
+  return true;
 }
 
 /** Checks whether restoring the guarded paths undoes the whole step. */

@@ -15,9 +15,12 @@ import { assertWritesAllowed } from "../apply/preflight-check.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
 import type { ChangeProgress, HostChange } from "../change/host-change.ts";
 import { rollBackAbandoned } from "../guards/abandoned-change.ts";
+import { controlsNetworkService, leavesHostUnchanged } from "../guards/kind-safeguards.ts";
 import { assertNotFrozen } from "../hosts/frozen-host.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
+import { confirmAfterStep } from "../network/confirm-after-step.ts";
+import { withHeldAddress } from "../network/file-holds.ts";
 import { loadWithRollback } from "../network/load-with-rollback.ts";
 import { checkRepeatable, findNetworkLoad, type NetworkLoad } from "../network/network-load.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
@@ -121,11 +124,13 @@ export async function runAction(
     await verify(handler, writer, operations);
     return skipReason;
   };
-  const skipReason = await changeHost(
-    [change],
-    restore.onFailure(checkActVerify),
-    service === undefined,
-  ).finally(() => channels?.close());
+  const perform = (writer: HostWriter) =>
+    load || mayLoadFiles(handler)
+      ? confirmAfterStep(change, settings, () => checkActVerify(writer), load !== undefined)
+      : checkActVerify(writer);
+  const skipReason = await changeHost([change], restore.onFailure(perform), service === undefined).finally(
+    () => channels?.close(),
+  );
   if (skipReason !== undefined) return skipped(skipReason);
   restore.recordSuccess(
     request.instance ? stepPath(request.instance) : `${kind.name} ${formatId(kind, settings)}`,
@@ -172,6 +177,12 @@ async function decideAction(
   return { run, watch, probe, isRestart: runRequest.isRestart ?? true, mustStart, skipReason, load };
 }
 
+/** Checks whether an action may load network or firewall files that do not notify it. */
+function mayLoadFiles({ kind, settings, service }: ActionRun): boolean {
+  if (service === undefined) return !leavesHostUnchanged(kind.type);
+  return controlsNetworkService(settings);
+}
+
 type BuiltOperations = Pick<ActionOperations, "run" | "watch" | "load">;
 
 const noOperations: BuiltOperations = { run: [], watch: [], load: undefined };
@@ -182,14 +193,15 @@ const noOperations: BuiltOperations = { run: [], watch: [], load: undefined };
  * @param mayOverlap whether the next handler may start while this one watches its service
  */
 function buildOperations(
-  { session, kind, settings, restore }: ActionRun,
+  { context, session, kind, settings, restore }: ActionRun,
   request: Parameters<ActionKind["run"]>[0],
   mayOverlap: boolean,
 ): BuiltOperations {
   const findLoad = (operations: readonly Operation[]): NetworkLoad | undefined => {
     // A step that has just started the service has confirmed that with a new login.
     if (request.started) return undefined;
-    return findNetworkLoad(session, settings, operations, restore.changedServices);
+    const effective = withHeldAddress({ context, session }, settings);
+    return findNetworkLoad(session, effective, operations, restore.changedServices);
   };
   const parts = mayOverlap ? kind.runInParts?.(request) : undefined;
   if (parts !== undefined && findLoad(parts.run) === undefined) return { ...parts, load: undefined };

@@ -9,7 +9,7 @@ import type { Path } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import { isNull } from "../../values/value.ts";
-import { canLoseHost } from "../guards/pending-change.ts";
+import { canLoseHost, getCurrentAddress } from "../guards/pending-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import type { ApplyRequest } from "../provider.ts";
 
@@ -19,6 +19,8 @@ export interface NetworkLoad {
   readonly seconds: number;
   /** The address to which the action moves the host. */
   readonly newAddress: string | undefined;
+  /** Whether the action may also leave the host at its old address. Defaults to false. */
+  readonly mayStay?: boolean;
 }
 
 /** Returns the settings of an action's rollback, or undefined if it has opted out or cannot cut the connection. */
@@ -27,13 +29,15 @@ export function getRollbackSettings(
   { rollback_timeout: timeout, new_address: address }: PlainObject,
 ): Omit<NetworkLoad, "services"> | undefined {
   if (timeout === 0 || !canLoseHost(session)) return undefined;
-  const { address: configured, movedAddress = configured } =
-    session.access.describeLogin?.().login ?? session.login;
   return {
     seconds: typeof timeout === "number" ? timeout : defaultRollbackTimeout,
-    newAddress: typeof address === "string" && address !== movedAddress ? address : undefined,
+    newAddress: findNewAddress(session, address),
   };
 }
+
+/** Returns the value of `new_address`, unless it is unset or the session already uses it. */
+export const findNewAddress = (session: ReadOnlySession, address: unknown): string | undefined =>
+  typeof address === "string" && address !== getCurrentAddress(session) ? address : undefined;
 
 /**
  * Returns how an action is protected, or undefined if it loads nothing or has no rollback.

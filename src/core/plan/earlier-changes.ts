@@ -68,6 +68,11 @@ export class EarlierChanges {
     return this.#instances.size > 0;
   }
 
+  /** Returns the keys of the announced instances apart from one. */
+  listOthers(instance: string): readonly string[] {
+    return [...this.#instances].filter((other) => other !== instance);
+  }
+
   /** Records that an instance has changed the host, and returns the number of announced instances that have not. */
   recordApplied(instance: string): number {
     if (this.#instances.has(instance)) this.#applied.add(instance);

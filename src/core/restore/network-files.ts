@@ -1,6 +1,5 @@
 /** @module Marks the handlers that load saved network or firewall files, and has the host restore those if the run ends first (rule C27). */
 
-import { beginHold } from "../../host/shell/network-change.ts";
 import {
   getHoldDirectory,
   recordNetworkServices,
@@ -14,8 +13,7 @@ import {
 } from "../../resources/framework/network-services.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import { canLoseHost, createPendingChange } from "../guards/pending-change.ts";
-import { withRollbackLock } from "../guards/protect-change.ts";
-import { renewCountdown } from "../guards/renew-countdown.ts";
+import { buildHoldStart, renewHold } from "../network/file-holds.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { describeStores, findAction, listGroup, listInitialMarkers } from "./restoring-handlers.ts";
@@ -58,10 +56,12 @@ export function holdNetworkFiles(
   if (!canLoseHost(session)) return record;
   const seconds = Number(findAction(handler)?.settings.rollback_timeout) || defaultRollbackTimeout;
   const pending = { ...createPendingChange(session, 0), directory: getHoldDirectory(store), seconds };
-  handler.stopHolding?.();
-  handler.stopHolding = renewCountdown(session, pending, (renew) =>
-    progress.outcome ? handler.stopHolding?.() : withRollbackLock({ context, session }, renew),
-  );
-  const undo = restoreFiles(describeStores(context, [handler]), undefined);
-  return lines([record, beginHold(pending, undo)]);
+  const hold = renewHold(context, {
+    session,
+    pending,
+    services,
+    isOver: () => progress.outcome !== undefined,
+  });
+  handler.stopHolding = hold.stopRenewing;
+  return lines([record, buildHoldStart(hold, restoreFiles(describeStores(context, [handler]), undefined))]);
 }

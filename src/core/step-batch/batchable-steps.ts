@@ -18,7 +18,7 @@ import { requestCopies } from "../copies/request-copies.ts";
 import { hasPendingRollback, isGuardedObject } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import type { GuardedChange, GuardedStep } from "../guards/find-guarded-change.ts";
-import { hasOwnRollback, isNetworkObject } from "../guards/kind-safeguards.ts";
+import { findServicesOfObject, hasOwnRollback, isNetworkObject } from "../guards/kind-safeguards.ts";
 import { isFullySaved } from "../guards/protect-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -46,6 +46,8 @@ export type BatchedStep = BatchMember<StartedStep>;
  * if the batch fails before its step, so such a step shares a batch only for a common file.
  */
 function getSavingScope(step: GuardedStep, object: PlainObject, instance: Value): string | undefined {
+  // Only a step that is applied alone starts the timer of a network file.
+  if (findServicesOfObject(instance).length > 0) return undefined;
   if (!mustSaveFiles(step, instance)) return "";
   if (isNetworkObject(instance)) return undefined;
   const mayBeRestored =

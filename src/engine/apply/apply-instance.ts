@@ -101,6 +101,7 @@ export async function applyInstance(
     ...buildApplyRequest(context, instance, plan),
     ...(onWatching && { onWatching }),
     retries,
+    ignoresErrors: ignoreErrors,
     mayRetry: () => context.store.problem === undefined,
     precedesHandler: () => !ignoreErrors && precedesHandler(context.decided, instance),
     findSharedChange: () => findLastingChange(context, instance),

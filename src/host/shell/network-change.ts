@@ -4,13 +4,7 @@
  */
 import stateLibrary from "./network-state.sh";
 import { lines, raw, type Script, script } from "./script.ts";
-import {
-  beginUnconfirmedChange,
-  finishChange,
-  isPending,
-  type PendingChange,
-  rollbackDirectory,
-} from "./unconfirmed-change.ts";
+import { beginUnconfirmedChange, finishChange, isPending, type PendingChange } from "./unconfirmed-change.ts";
 
 /** An action that loads the configuration of the network or the firewall. */
 export interface NetworkAction {
@@ -73,31 +67,6 @@ ${isFailureOnly ? raw('[ "$c3x_status" != 0 ]') : finishChange(pending)}`;
 /** Returns a script that has the output and the status of the action. */
 export const replayAction = ({ directory }: PendingChange): Script =>
   script`cat ${directory}/output && cat ${directory}/errors >&2 && exit "$(cat ${directory}/status)"`;
-
-/**
- * Returns a script that starts the timer for files whose handler has not finished. It waits while another change is unconfirmed.
- *
- * A reboot loads the files, so a unit starts the timer again. If the run does not return, the host then reboots with the old ones.
- */
-export function beginHold(pending: PendingChange, restoreFiles: Script): Script {
-  const { id, directory } = pending;
-  const name = `conn3x-hold-${id}.service`;
-  const [unit, link] = [`/etc/systemd/system/${name}`, `/etc/systemd/system/multi-user.target.wants/${name}`];
-  const remove = script`rm -f ${unit} ${link}`;
-  const start = `rm -f ${directory}/seen; c3x_booted=y sh ${directory}/timer none; ${remove.text}; systemctl daemon-reload`;
-  const content = ["[Service]", `ExecStart=/bin/sh -c "${start}"`];
-  return script`rm -rf ${directory}
-${beginUnconfirmedChange({
-  ...pending,
-  change: script`[ ! -d /run/systemd/system ] || { printf '%s\n' ${content} >${unit} && ln -s ${unit} ${link}; } 2>/dev/null || :`,
-  undo: script`[ ! -e ${directory}/seen ] || c3x_booted=
-(${restoreFiles}
-) && [ -n "$c3x_booted" ] && systemctl reboot`,
-  isBusy: script`[ -d ${rollbackDirectory} ]`,
-  cleanup: script`${remove}
-! systemctl list-units --all ${name} 2>/dev/null | grep -q "loaded  *inactive" || systemctl daemon-reload`,
-})}`;
-}
 
 /** Returns a script that restarts the countdown of a change, and records that the run has reached the host. */
 export const renewChange = (pending: PendingChange): Script =>

@@ -41,6 +41,7 @@ c3x_restore_network() {
 
 # nft cannot load the tables of iptables, so each table has its own file.
 c3x_save_firewall() {
+  rm -f table.*
   nft list tables | while read -r c3x_x c3x_family c3x_x; do nft list table "$c3x_family" "$c3x_x" >"table.$c3x_family.${c3x_x##*/}"; done
   for c3x_x in iptables ip6tables; do "$c3x_x-save" >"$c3x_x"; done
 }
@@ -54,4 +55,27 @@ c3x_restore_firewall() {
   nft flush ruleset
   for c3x_x in table.*; do nft -f "./$c3x_x"; done
   for c3x_x in iptables ip6tables; do "$c3x_x-restore" <"$c3x_x"; done
+}
+
+# Prints the addresses and routes, without the parts that change by themselves.
+c3x_print_network() {
+  ip -o address show scope global | awk '{ print $2, $4 }'
+  for c3x_x in -4 -6; do ip $c3x_x route show; done | sed '/^fe80/d; s/ expires [0-9]*sec//'
+}
+
+# Prints the rules without their counters.
+c3x_print_firewall() {
+  nft --stateless list ruleset
+  for c3x_x in iptables ip6tables; do "$c3x_x-save"; done | sed '/^#/d; s/ \[[0-9:]*\]$//'
+}
+
+# c3x_record_state TYPE
+# Saves the state of the "network" or the "firewall", with a checksum for c3x_list_changed_types.
+c3x_record_state() { "c3x_save_$1"; "c3x_print_$1" | cksum >"checksum.$1"; }
+
+# Prints the recorded types whose state has changed since.
+c3x_list_changed_types() {
+  for c3x_type in network firewall; do
+    [ ! -e checksum.$c3x_type ] || [ "$(c3x_print_$c3x_type | cksum)" = "$(cat checksum.$c3x_type)" ] || echo $c3x_type
+  done
 }

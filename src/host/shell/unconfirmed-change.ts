@@ -68,7 +68,10 @@ const getMaxChangeSeconds = ({ isOpen }: UnconfirmedChange): number => (isOpen ?
 const timer = (change: UnconfirmedChange): Script => script`${undoFunction}
 left=${change.seconds} patience=${getMaxChangeSeconds(change)}
 while ${isPending(change)} && [ $left -gt 0 ] && [ ! -e ${change.directory}/expired ]; do
-  if [ -e ${change.directory}/made ] || ${change.isBusy ?? raw("false")}; then rm -f ${change.directory}/made; left=${change.seconds} patience=0; fi
+  if [ -e ${change.directory}/made ] || ${change.isBusy ?? raw("false")}; then
+    rm -f ${change.directory}/made
+    left=$(cat ${change.directory}/seconds 2>/dev/null || echo ${change.seconds}) patience=0
+  fi
   if [ $patience -gt 0 ] && kill -0 "$1"; then patience=$((patience - 1)); else left=$((left - 1)); fi
   sleep 1
 done
@@ -91,6 +94,10 @@ fi`;
 /** Returns a script that ends a change, prepares its login test and starts the countdown. It fails after a rollback. */
 export const finishChange = ({ directory }: PendingChange): Script => script`${resetConnectionCount}
 true >${directory}/made`;
+
+/** Returns a script that restarts the countdown with the `seconds` of `change`, in place of those that it began with. */
+export const resetCountdown = (change: PendingChange): Script =>
+  script`echo ${change.seconds} >${change.directory}/seconds && true >${change.directory}/made`;
 
 /**
  * Returns a script that starts the rollback timer and makes the change. A failed change is rolled back immediately.

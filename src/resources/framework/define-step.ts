@@ -5,6 +5,7 @@ import { settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { checkDeclarations, KindDefinitionError } from "./check-declarations.ts";
 import { formatResourceType, type StepKind } from "./kind.ts";
+import { networkRollbackSettings } from "./network-services.ts";
 import { buildHostResourceSchema } from "./settings.ts";
 import type { StepDefinition } from "./step-definition.ts";
 import type { SettingDeclarations } from "./typed-settings.ts";
@@ -64,7 +65,15 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
       `The kind "${name}" declares a path with the placeholder {${undeclared}}, but has no setting with that name.`,
     );
   return {
-    ...buildHostResourceSchema(description, settings),
+    ...buildHostResourceSchema(description, { ...settings, ...networkRollbackSettings }),
     ...(paths && { paths }),
   };
+}
+
+/** Removes the settings of the network's rollback from a kind that only reads its host. */
+export function omitRollbackSettings(kind: StepKind): StepKind {
+  const attributes = Object.entries(kind.schema.attributes).filter(
+    ([name]) => !(name in networkRollbackSettings),
+  );
+  return { ...kind, schema: { ...kind.schema, attributes: Object.fromEntries(attributes) } };
 }

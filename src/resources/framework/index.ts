@@ -27,7 +27,7 @@ export { needAccount } from "./accounts/settings.ts";
 export { defineControllerDataSource, defineDataSource } from "./data-source.ts";
 export type { ActionDefinition, RunRequest } from "./action-definition.ts";
 export { defineAction } from "./define-action.ts";
-export { defineStep } from "./define-step.ts";
+export { defineStep, omitRollbackSettings } from "./define-step.ts";
 export { reportReadFailure } from "./step-lifecycle.ts";
 export { defineHostCheck, type HostCheck } from "./host-check.ts";
 export type { LocalFile, LocalFiles } from "./local-file.ts";

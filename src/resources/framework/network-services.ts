@@ -18,13 +18,31 @@ export interface NetworkService {
   readonly rulesets?: readonly string[];
   /** A script that checks the files without loading them. It succeeds if the program is not installed. */
   readonly check?: Script;
+  /** A script that loads the files during a rollback without a handler. The kernel's saved state is restored after it. */
+  readonly load: Script;
 }
+
+/** The kernel's saved ruleset is the whole state of the firewalls that are missing here. */
+const loaders: Readonly<Record<string, string>> = {
+  networkd: `networkctl reload && networkctl list --no-legend | awk '$5 != "unmanaged" { print $2 }' | xargs networkctl reconfigure`,
+  netplan: "netplan apply",
+  ifupdown: "ifdown --all --force --exclude lo; ifup --all; ifup --all --allow hotplug",
+  NetworkManager:
+    "nmcli connection reload && nmcli -g UUID connection show --active | xargs -n 1 nmcli --wait 15 connection up",
+  ifcfg: "wicked ifreload all || systemctl try-restart network",
+  dhcpcd: "dhcpcd --rebind",
+  ufw: "ufw reload",
+  firewalld: "firewall-cmd --reload",
+};
+
+const getLoader = (name: string): Script => raw(loaders[name] ?? ":");
 
 const network = (name: SensitiveAreaName, units: string[], check?: Script): NetworkService => ({
   name,
   type: "network",
   units,
   paths: listSensitivePaths(name),
+  load: getLoader(name),
   ...(check && { check }),
 });
 
@@ -39,6 +57,7 @@ const firewall = (
   units,
   paths: [...rulesets, ...paths],
   rulesets,
+  load: getLoader(units[0]!),
   ...(check && {
     check: script`command -v ${check[0]!} >/dev/null || exit 0
 for c3x_rules in ${rulesets}; do [ ! -f "$c3x_rules" ] || ${check} "$c3x_rules" || exit; done`,
@@ -108,7 +127,7 @@ export const remoteHandlerName = ":run_on";
 /** The time in seconds that `netplan try` allows too. Bridges, bonds and DHCP are slow. */
 export const defaultRollbackTimeout = 120;
 
-/** The settings of the kinds that can load the network or firewall configuration. */
+/** The settings that `defineStep` adds to every kind, and those of the handlers that can load network or firewall files. */
 export const networkRollbackSettings = {
   rollback_timeout: number({
     optional: true,

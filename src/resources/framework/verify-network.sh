@@ -13,8 +13,8 @@ c3x_link=$(echo "$c3x_entry" | awk '{ print $2; exit }')
 
 case $c3x_entry in *' dynamic '*) exit 0 ;; esac
 c3x_gateway=$(ip -o route get "${connection%% *}" 2>/dev/null | sed -n 's/.* via \([^ ]*\).*/\1/p')
-# restore-store.sh describes the saved paths and their copies. Version 0.2 kept each path in ENTRY.path.
-grep -s '^/' /dev/null /var/lib/conn3x-restore/*/*.paths /var/lib/conn3x-restore/*/*.path | while IFS=: read -r c3x_list c3x_path; do
+# restore-store.sh describes the saved paths and their copies. Version 0.2 and network-hold.ts keep each path in ENTRY.path.
+grep -s '^/' /dev/null /var/lib/conn3x-restore/*/*.paths /var/lib/conn3x-restore/*/*.path /var/lib/conn3x-network/saved/*/*.path | while IFS=: read -r c3x_list c3x_path; do
   for c3x_top; do
     case $c3x_path/ in "$c3x_top"/*) ;; *) continue ;; esac
     for c3x_x in "$c3x_address" $c3x_gateway; do

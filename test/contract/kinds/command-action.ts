@@ -1,10 +1,10 @@
 import type { KindContract } from "../kind-contract.ts";
-import { invalidCommands, invalidMaintenance, invalidRollbacks, runsOnce } from "../shared-cases.ts";
+import { invalidCommands, invalidMaintenance, runsOnce } from "../shared-cases.ts";
 
 export const contract: KindContract = {
   type: "conn3x_command_action",
   valid: { run: "true" },
-  invalid: [...invalidCommands, ...invalidRollbacks, invalidMaintenance],
+  invalid: [...invalidCommands, invalidMaintenance],
   life: [
     {
       settings: (root) => ({ run: `echo run >>'${root}/runs'`, triggers: ["a", { "web1/x": "b" }] }),

@@ -1,13 +1,12 @@
 import { webService } from "../demo-units.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { invalidMaintenance, invalidRollbacks, runsOnce } from "../shared-cases.ts";
+import { invalidMaintenance, runsOnce } from "../shared-cases.ts";
 
 export const contract: KindContract = {
   type: "conn3x_service_action",
   valid: { name: "nginx", action: "reload" },
   invalid: [
     invalidMaintenance,
-    ...invalidRollbacks,
     [{ name: "a b" }, "name"],
     [{ action: "stop" }, "action"],
     [{ user_scope: "a b" }, "user_scope"],

@@ -1,7 +1,6 @@
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { webService, workerService } from "../demo-units.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { invalidRollbacks } from "../shared-cases.ts";
 
 const service = (): PlainObject => ({ name: webService, running: true, enabled: true, masked: false });
 const units = (root: string): string => `${root}/../run/units/${webService}.service`;
@@ -11,7 +10,6 @@ export const contract: KindContract = {
   valid: { name: "nginx", running: true },
   invalid: [
     [{ user_scope: "a b" }, "user_scope"],
-    ...invalidRollbacks,
     [{ name: "a b" }, "name"],
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { installPackages } from "../../support/lab/network-managers.ts";
 import { createManagerFixture } from "./manager-suite.ts";
-import { afterCommand, type Edit, replace, unchanged } from "./network-fixture.ts";
+import { afterSshChange, type Edit, replace, unchanged } from "./network-fixture.ts";
 
 interface Firewall {
   readonly service: string;
@@ -33,9 +33,9 @@ export function defineFirewallTests({ service, packages, example, wrongSource }:
     expectRecovery(async () => {
       write(edit);
       expect(await runCommand(1, ["plan", "-json"])).toContain("guarded-file-rejected");
-      write(afterCommand(edit));
+      write(afterSshChange(edit));
       await runCommand(0, ["plan"]);
-      expect(await apply(1, afterCommand(edit))).toContain("explain guarded-file-rejected");
+      expect(await apply(1, afterSshChange(edit))).toContain("explain guarded-file-rejected");
     }),
   );
 

@@ -4,7 +4,10 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { createManagerFixture, wrongGateway } from "./manager-suite.ts";
 import { type Edit, readExample } from "./network-fixture.ts";
 
-const move: Edit = () => readExample("Move a host to another address");
+const move: Edit = (example) =>
+  example
+    .replace(/\$\{host\.address\}/, "192.0.2.6")
+    .replace(/^handler .*/ms, readExample("Move a host to another address"));
 
 const thenContinue: Edit = (example) => `${move(example)}
 step "later" {

@@ -51,6 +51,12 @@ export const afterCommand =
   (example) =>
     commandStep(command) + edit(example);
 
+/** Returns an edit that first changes a file of OpenSSH, which could move sshd to another port. */
+export const afterSshChange =
+  (edit: Edit): Edit =>
+  (example) =>
+    `step "ssh" {\nfile {\npath = "/etc/ssh/note"\ncontent = "a"\n}\n}\n${edit(example)}`;
+
 /** Returns an edit that also runs a command between the example's steps and its handler. */
 export const beforeCommand =
   (edit: Edit, command: string): Edit =>

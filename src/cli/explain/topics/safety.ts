@@ -7,7 +7,7 @@ export const safety: ExplanationTopic = {
       codes: ["login-lockout", "unconfirmed-change"],
       title: "A change to SSH access was not confirmed",
       cause: [
-        "Changes to sshd, authorized keys, sudo rules, the login user, the network or the firewall can lock you out. Conn3x therefore starts a rollback timer on the host, and then tests the change with a second login. If that login fails, Conn3x rolls the change back. If the original connection is also lost, the host rolls the change back when the timer expires. The timer runs for at least twice the `connect_timeout`, or for `rollback_timeout` if a handler or a `service` step loads the change.",
+        "Changes to sshd, authorized keys, sudo rules, the login user, the network or the firewall can lock you out. Conn3x therefore starts a rollback timer on the host, and then tests the change with a second login. If that login fails, Conn3x rolls the change back. If the original connection is also lost, the host rolls the change back when the timer expires. The timer runs for at least twice the `connect_timeout`, or for `rollback_timeout` after a change to the files of the network or the firewall.",
         "If another run reads the host before the rollback timer expires, that run shows a warning about an unconfirmed change. Wait a minute and plan again.",
       ],
       fix: [

@@ -1,6 +1,6 @@
 /**
  * @module Guards the configuration of the network and the firewall. A plan checks the files with their programs, and
- * the handler that loads them tests a new login (rule C27).
+ * a new login follows each handler or step that may load them (rule C27).
  */
 import {
   closesLogin,
@@ -72,7 +72,7 @@ done`,
       if (rules.join() === old.join()) return [];
       const isClosed = closesLogin(path, rules, connection) && !closesLogin(path, old, connection);
       const text = `The new rules in ${path} do not ${isClosed ? "" : "clearly "}accept connections to port ${port}, which Conn3x uses.`;
-      return isClosed || mayBlockPort(rules, port) ? { type: isClosed ? "invalid" : "unverified", text } : [];
+      return isClosed || mayBlockPort(rules, port) ? { type: isClosed ? "lockout" : "unverified", text } : [];
     });
   },
 };

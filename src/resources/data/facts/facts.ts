@@ -12,6 +12,7 @@ import {
   detectRebootRequired,
   type FactQuery,
   findConnection,
+  omitRollbackSettings,
   type PartialValues,
   raw,
   type Script,
@@ -44,7 +45,7 @@ export const factsQuery: FactQuery<PartialValues<FactsSettings>, null, unknown> 
   },
 };
 
-export const factsKind = defineStep({
+const factsStep = defineStep({
   name: "facts",
   description:
     "Gathers facts about a host without modifying it. Every refresh reads the facts again. If the host is unreachable, the stored facts are kept. If the host returns a malformed name, version or address, Conn3x replaces the value with an empty string, or omits the value if it is part of a list. To define your own facts, use the `custom_facts` step.",
@@ -68,3 +69,5 @@ export const factsKind = defineStep({
   plan: { predict: ({ facts }) => facts ?? {} },
   apply: () => [],
 });
+
+export const factsKind = omitRollbackSettings(factsStep);

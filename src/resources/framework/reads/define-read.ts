@@ -4,7 +4,7 @@ import { omittedResultPattern } from "../../../diagnostics/result-masker.ts";
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { bool } from "../../../values/schema/schema.ts";
 import type { CommonDefinition, Problems } from "../common-definition.ts";
-import { defineStep } from "../define-step.ts";
+import { defineStep, omitRollbackSettings } from "../define-step.ts";
 import type { DisplayHooks } from "../display-hooks.ts";
 import type { FactQuery } from "../fact-query.ts";
 import type { IdHooks, OccupancyHooks } from "../occupancy-hooks.ts";
@@ -113,8 +113,7 @@ export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
   const listWatchedPaths = (object: PlainObject) =>
     watchedPaths?.(object as Stored<S>).filter((path) => path !== null);
   return {
-    ...kind,
-    schema: { ...kind.schema, blocks },
+    ...omitRollbackSettings({ ...kind, schema: { ...kind.schema, blocks } }),
     liveRead: { results: names, listWatchedPaths, listWarnings },
   };
 }
