@@ -152,7 +152,7 @@ export {
   isReboot,
   runsAnsible,
   leavesHostUnchanged,
-  makesLastingChanges,
+  mayRunMigration,
 } from "./guards/kind-safeguards.ts";
 export {
   isFileContent,

@@ -322,7 +322,7 @@ export interface ApplyRequest {
   readonly precedesHandler?: (() => boolean) | undefined;
   /** Whether `prior` is an object without a sensitive setting outside its login. Only the embedded engine sends it (rule C24). */
   readonly isPriorPublic?: boolean;
-  /** Returns a `run_once` step whose change a handler's old files may not suit. Only the embedded engine sends it (rule C24). */
+  /** Returns a `run_once` migration that another shard may have run. Only the embedded engine sends it (rule C24). */
   readonly findSharedChange?: (() => string | undefined) | undefined;
   /**
    * Called once a handler has made its change and is only monitoring the result, so that the next handler can start.
@@ -346,8 +346,6 @@ export interface ApplyRequest {
 export interface UnfinishedChange {
   /** Whether a planned change of a step that notifies the handler has not been made. */
   readonly isIncomplete: boolean;
-  /** Returns the name of a step whose change the old files may not suit, such as an upgrade. */
-  readonly findLastingChange: () => string | undefined;
 }
 
 /** Waits until crash recovery data is saved, and returns the error if it could not be. */

@@ -57,6 +57,8 @@ export interface Diagnostic {
   readonly key?: readonly string[];
   /** The time at which the problem ends by itself, such as the expiry of a freeze, in RFC 3339 format. */
   readonly until?: string;
+  /** The addresses of the instances whose changes a restore has undone after this failure (rule C24). */
+  readonly restoredSteps?: readonly string[];
   /** The exception that caused an internal error. It is used for the stack trace and never appears in a message. */
   readonly cause?: unknown;
   /**

@@ -8,6 +8,7 @@ export const generatedSettings = [
   "disable_in_place",
   "restored_by",
   "restore_name",
+  "migration_scope",
   "loop_lock",
   "step_address",
 ];

@@ -149,6 +149,10 @@ export interface ContentChange {
 
 export const unrestorableNote = "cannot be restored if its handler fails";
 
+/** Returns the note for a handler that will not restore its files after a migration (rule C24). */
+export const describeKeptFiles = (migration: string): string =>
+  `keeps the new files if it fails, because the old ones may not suit ${migration}`;
+
 /** The planned action for one instance, with its reasons and the details that the plan displays. */
 export interface Decision {
   readonly action: InstancePlanAction;

@@ -14,6 +14,7 @@ import {
 } from "../generated-names.ts";
 import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/ssh-block.ts";
 import { buildFirstHost, buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
+import { buildCallScope } from "../lower/migration-scope.ts";
 import { buildModulePath } from "../lower/removal-settings.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { buildRestoringNames } from "../lower/restore-settings.ts";
@@ -113,6 +114,7 @@ function buildCallValue(call: ModuleCallDeclaration, context: StepCompileContext
     ? build.path("local", orderedHostsLocalName(circuit.name))
     : buildOrderedHostNames(circuit, build);
   const notifies = call.notify.length > 0 || circuit.maintenance.length > 0;
+  const migrationScope = buildCallScope(call, context);
   return build.object({
     circuit: call.circuit === undefined ? build.nullValue() : build.string(call.circuit),
     path: build.template(...buildModulePath(call, circuit, build.path("each", "key"))),
@@ -120,6 +122,7 @@ function buildCallValue(call: ModuleCallDeclaration, context: StepCompileContext
     notifies:
       circuit.isCalled && !notifies ? build.path("var", callVariable, "notifies") : build.keyword(notifies),
     restored_by: buildRestoringNames(call, context) ?? build.nullValue(),
+    ...(migrationScope && { migration_scope: migrationScope }),
     hosts:
       call.ssh === undefined
         ? build.path("local", moduleHostsLocalName(circuit.name))

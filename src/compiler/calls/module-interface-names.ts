@@ -19,6 +19,7 @@ import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
  * - `names`: the names of the hosts to run on, in rollout order.
  * - `notifies`: whether the caller needs {@link changesOutput} to trigger handlers or maintenance actions.
  * - `restored_by`: the names of the restoring handlers that the call notifies, or null.
+ * - `migration_scope`: the setting of that name for the module's commands. It is missing if they have the default.
  * - `hosts`: all hosts of the outermost `circuit` block, keyed by name.
  *
  * Each host has `name`, `address`, `port`, `vars`, `groups` and two sets of SSH settings. `ssh` is used to connect to

@@ -46,7 +46,7 @@ export function removeCircuitCycles(
 }
 
 /** Returns all `depends_on` entries in a `circuit` block, including its nested steps and module calls. */
-const collectDependsOn = (circuit: CircuitDeclaration): readonly Expression[] => [
+export const collectDependsOn = (circuit: CircuitDeclaration): readonly Expression[] => [
   ...circuit.dependsOn,
   ...[...circuit.steps, ...circuit.calls].flatMap(({ dependsOn }) => dependsOn),
 ];

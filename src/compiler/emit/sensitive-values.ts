@@ -17,7 +17,15 @@ import { buildAt } from "../lower/syntax-builder.ts";
 import { isGuardedStep, type Resource } from "../model.ts";
 
 /** The settings that the compiler derives from other steps, and that no output can repeat. */
-const derivedSettings = ["triggers", "managed", "loop_lock", "step_address", "credentials", "drift"];
+const derivedSettings = [
+  "triggers",
+  "managed",
+  "loop_lock",
+  "migration_scope",
+  "step_address",
+  "credentials",
+  "drift",
+];
 
 /** The functions whose result is sensitive exactly if a part of an argument is. */
 const transparentFunctions = [

@@ -24,6 +24,7 @@ const unguardedNames = [
   "delegated",
   "removal_scopes",
   "restored_by",
+  "migration_scope",
   "step_address",
   "sensitive_values",
   "execution",

@@ -9,6 +9,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
+import { once } from "../../values/memoize.ts";
 import { buildCallLocals, lowerCall } from "../calls/compile-module-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
 import { checkCollectionTypes } from "../check/collection-types.ts";
@@ -47,6 +48,7 @@ import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "
 import { declareFacts, lowerFacts, sharesFacts } from "./facts.ts";
 import { lowerMaintenance } from "./maintenance.ts";
 import { buildCircuitLogin, usesTargetLogin } from "./member-login.ts";
+import { listAffectedCircuits } from "./migration-scope.ts";
 import { lowerMoves } from "./moved-blocks.ts";
 import { checkModuleOnRemove } from "./removal-settings.ts";
 import { createHostScope, selectMembers } from "./scope.ts";
@@ -124,6 +126,10 @@ export function lowerCircuit(
     secrets,
     delegation,
     otherCircuits,
+    // The circuits that depend on a module are not known inside it.
+    affectedCircuits: once(() =>
+      isModule || circuit.isCalled ? undefined : listAffectedCircuits(circuit, circuits),
+    ),
     report,
   };
   const loginScope = createHostScope({

@@ -18,5 +18,7 @@ export interface StepCompileContext {
    * must skip.
    */
   readonly otherCircuits: () => readonly CircuitWithHostFacts[];
+  /** Returns the circuits whose handlers a command of this one affects, or undefined if it affects all or the caller decides. */
+  readonly affectedCircuits: () => readonly string[] | undefined;
   readonly report: DiagnosticCallback;
 }

@@ -28,6 +28,7 @@ import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildManagedPaths } from "./managed-paths.ts";
 import { buildMemberLogin } from "./member-login.ts";
+import { buildMigrationScope } from "./migration-scope.ts";
 import { buildPackagePins, buildPackageRemovals } from "./package-removals.ts";
 import { buildReadSetting } from "./read-settings.ts";
 import { buildDelegated, buildDisableInPlace, buildRemovalScopes } from "./removal-settings.ts";
@@ -82,6 +83,7 @@ const misplacedAdvice = {
   loop_lock:
     'Remove this setting. To let the instances of the step overlap, set "sequential = false" in the step.',
   step_address: "Remove this setting. Conn3x sets it automatically.",
+  migration_scope: "Remove this setting. Conn3x sets it automatically.",
   ...restoreAdvice,
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
@@ -138,6 +140,7 @@ export function lowerStep(
     buildReadSetting(step, scope, circuit),
     buildDisableInPlace(step, circuit),
     buildRestoredBy(step, context),
+    kind.role === "step" ? buildMigrationScope(step, context) : undefined,
     buildLoopLock(step, circuit),
     buildStepAddress(step, scope),
   ].reduce(
@@ -282,9 +285,11 @@ export function lowerHandler(
     ? buildSharedTriggers(handler, notifying, context)
     : buildHandlerTriggers(circuit, notifying, handler);
   const own = build.tuple(entries);
+  const migrationScope = buildMigrationScope(handler, context);
   const resolved = [
     build.attribute("triggers", callerEntries ? build.call("concat", own, callerEntries) : own),
     ...buildRestoreSettings(handler, circuit),
+    ...(migrationScope ? [migrationScope] : []),
   ].reduce(withAttribute, resolveBody(written, scope, report));
   const inPlace =
     isModuleDisabled && build.conditional(isModuleDisabled, build.keyword(true), build.nullValue());

@@ -11,7 +11,6 @@ export interface ApplyMemory {
   readonly restarts: ReadonlyMap<Route, HostRestartHistory>;
   /** The progress of each handler that has any, by host and directory. */
   readonly restores: ReadonlyMap<Route, readonly (readonly [string, RestoreProgress])[]>;
-  readonly lastingChanges: ReadonlyMap<Route, string>;
   readonly deliveries: ReadonlyMap<Route, HostDeliveries>;
   readonly hostsWithNewKeys: ReadonlySet<Route>;
   readonly supersededRevisions: ReadonlySet<unknown>;

@@ -17,7 +17,7 @@ import type { HostWriter } from "../operations/host-writer.ts";
 import { performAnsible } from "../operations/perform-ansible.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { prepareChannel, withSpareChannel } from "../operations/spare-channels.ts";
-import { mustSaveFiles, prepareNextHandler, saveOldVersions } from "../restore/index.ts";
+import { prepareNextHandler, saveOldVersions, savesFiles } from "../restore/index.ts";
 
 /**
  * Changes a step's object by performing its operations. The old files are saved first if a handler may restore them, and
@@ -47,7 +47,7 @@ export async function changeObject(
       ? confirmAfterStep(step, object, () => perform(writer), Boolean(load ?? background))
       : perform(writer);
   const modify = async (plain: HostWriter) => {
-    if (!load && mustSaveFiles(step, step.request.planned)) spare = prepareChannel(plain, operations);
+    if (!load && savesFiles(step.kind, step.request.planned)) spare = prepareChannel(plain, operations);
     await saveOldVersions([{ work: step, desired: object, operations }]);
     return holdStepFiles(step, object, operations, () => performAndConfirm(withSpareChannel(plain, spare)));
   };

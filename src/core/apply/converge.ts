@@ -171,6 +171,7 @@ export async function decideOperations(
   const { kind, request, stored, data } = work;
   const removals = getPlannedRemovals(work, work.plannedData);
   const changing = stored && (await determineUpdateChanges(work));
+  work.progress.changing = changing;
   const preserved = findPreservedSettings(work, found);
   if (stored === undefined && work.creation.wasMissing === undefined) {
     const exists = found.state === "present" && belongsToInstance(kind, found.facts, work.desired);

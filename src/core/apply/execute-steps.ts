@@ -6,7 +6,7 @@
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { takeOverDirectory } from "../ownership/hand-over.ts";
 import type { ApplyResponse, SaveConfirmation, StepBatchListener } from "../provider.ts";
-import { mustSaveFiles, recordLeftVersions } from "../restore/index.ts";
+import { recordLeftVersions, savesFiles } from "../restore/index.ts";
 import { withStepLocks } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import type { ConvergeResult } from "./converge.ts";
@@ -82,7 +82,7 @@ async function applyStrategy({ steps, apply }: StepStrategy, listener: StepBatch
     const finishing = Promise.all([outcome ? finishStep(step, outcome) : skipStep(step), ended]);
     ended = finishing.then(([response]) => listener.ended(index, response));
     // A step that saves its file records its result on the host, so such steps are finished concurrently.
-    if (mustSaveFiles(step, step.request.planned)) ended.catch(() => undefined);
+    if (savesFiles(step.kind, step.request.planned)) ended.catch(() => undefined);
     else await ended;
   };
   const applied = await settle(apply(report));

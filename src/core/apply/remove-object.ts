@@ -20,7 +20,6 @@ import type { HostChange } from "../change/host-change.ts";
 import { requestCopies } from "../copies/request-copies.ts";
 import { isGuardedObject, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
-import { makesLastingChanges } from "../guards/kind-safeguards.ts";
 import { declaresGrants, getRemovalEvidence } from "../objects/object-removal.ts";
 import { readRemovalFacts } from "../objects/removal-facts.ts";
 import { performOperations } from "../operations/perform-operations.ts";
@@ -182,8 +181,6 @@ export function beginRemoval(
         throw error;
       });
       await recordLeftVersions(scope);
-      if (operations.length > 0 && makesLastingChanges(kind.type))
-        context.restores.recordLastingChange(session, kind);
       // A file that only loses its grants still exists.
       if (kind.program !== undefined && !declaresGrants(kind, prior, data))
         verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));

@@ -30,7 +30,6 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
       return begun.length > 0 ? [[host, begun.map(({ store, progress }) => [store, progress] as const)]] : [];
     }),
   ),
-  lastingChanges: context.restores.lastingChanges,
   deliveries: new Map(
     [...context.plannedChanges.hosts].flatMap(([host, { deliveries }]) =>
       deliveries ? [[host, deliveries]] : [],
@@ -40,8 +39,14 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   supersededRevisions: getSuperseded(context),
 });
 
-const hasBegun = ({ saving, hasInheritedFiles, outcome, unrestorable }: RestoreProgress): boolean =>
-  Boolean(saving || hasInheritedFiles || outcome) || unrestorable.length > 0;
+const hasBegun = ({
+  saving,
+  hasInheritedFiles,
+  hasMigrationRecord,
+  outcome,
+  unrestorable,
+}: RestoreProgress): boolean =>
+  Boolean(saving || hasInheritedFiles || hasMigrationRecord || outcome) || unrestorable.length > 0;
 
 /** Implements `Provider.resumeApply`. */
 export function resumeApply(
@@ -88,7 +93,6 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
       const handler = context.restores.hosts.get(host)?.get(store);
       if (handler !== undefined) handler.progress = structuredClone(progress);
     }
-  for (const [host, change] of memory.lastingChanges) context.restores.lastingChanges.set(host, change);
   for (const host of memory.hostsWithNewKeys) context.machines.hostsWithNewKeys.add(host);
   for (const revision of memory.supersededRevisions) getSuperseded(context).add(revision);
 }

@@ -12,11 +12,11 @@ import { fromPlain } from "../../values/plain-data.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { getOnboardingRole } from "../adoption/onboarding-role.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
-import { declaresAbsence, makesLastingChanges } from "../guards/kind-safeguards.ts";
+import { declaresAbsence } from "../guards/kind-safeguards.ts";
 import { findServiceStart } from "../handlers/deferred-start.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
+import { withdrawMigration } from "../migrations/record-migrations.ts";
 import { recordPeer } from "../objects/object-peers.ts";
-import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyResponse } from "../provider.ts";
 import { recordNewVersions } from "../restore/index.ts";
 import { encodePrivate } from "../stored/private-data.ts";
@@ -71,9 +71,7 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
   });
   recordPeer(context, kind, { state, private: privateData, isApplied: true });
   const idle = isUnchanged && declaresAbsence(kind.type, state) ? "not_needed" : getIdleReason(after);
-  const hasChanged = !idle && !isUnchanged;
-  if (hasChanged && makesLastingChanges(kind.type) && getOwnerRevision(state) !== priorRevision)
-    context.restores.recordLastingChange(step.session, kind);
+  if (idle === "no_change_reported") await withdrawMigration(step, getHousekeepingWriter);
   const diagnostics = [
     ...step.progress.warnings,
     ...warnAboutLostAccess(desired, getFacts(step.found), after.facts),

@@ -4,13 +4,15 @@ import { getRoute } from "../../host/login/index.ts";
 import { formatLogLine, type ReadOnlySession, type Session } from "../../host/ssh/index.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { expireCopies } from "../copies/expire-copies.ts";
+import { mayHaveMigrated, recordMigrations, withdrawMigration } from "../migrations/record-migrations.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { HostChange } from "./host-change.ts";
 
 /**
  * Runs `modify` with a session that can write. It passes the write gate (rule P5) and advances the host's change counter.
- * The first request that changes the host also writes the change records (rule C19) and the lines for the system log.
+ * The first request that changes the host also writes the change records (rule C19), the records of migrations
+ * (rule C24) and the lines for the system log.
  *
  * @param changes the instances on whose behalf the host is changed. They must have the same session.
  * @param isCounted false for a wait or a restart, which cannot outdate a read or a running service
@@ -33,15 +35,23 @@ export async function changeHost<T>(
       for (const change of changes) attachEvidence(plain, change);
       return send(...request);
     };
-  return context.writes.count(host, isCounted ? changes.length : 0, () =>
-    modify({
-      ...plain,
-      mutate: withEvidence(plain.mutate),
-      run: withEvidence(plain.run),
-      put: withEvidence(plain.put),
-      putNew: withEvidence(plain.putNew),
-    }),
-  );
+  const writer = {
+    ...plain,
+    mutate: withEvidence(plain.mutate),
+    run: withEvidence(plain.run),
+    put: withEvidence(plain.put),
+    putNew: withEvidence(plain.putNew),
+  };
+  return context.writes.count(host, isCounted ? changes.length : 0, async () => {
+    await Promise.all(changes.map((change) => recordMigrations(change, getHousekeepingWriter)));
+    try {
+      return await modify(writer);
+    } catch (error) {
+      for (const change of changes)
+        if (!mayHaveMigrated(change, error)) await withdrawMigration(change, getHousekeepingWriter);
+      throw error;
+    }
+  });
 }
 
 /** The log line contains no settings, because OpenTofu and Terraform do not report which ones are sensitive. */

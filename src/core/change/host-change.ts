@@ -1,11 +1,13 @@
 /** @module Describes the change that one instance makes to its host, whether it is a step, a removal or a handler. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { ReportEntry } from "../../values/report-entry.ts";
 import type { OperationRunState } from "../operations/perform-operations.ts";
 import type { RunningCommandCheckOptions } from "../operations/still-running-commands.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import type { Migration } from "../restore/restore-records.ts";
 import type { ChangeRecord } from "./change-records.ts";
 
 /** The progress of an instance's operations, and the warnings that they have collected for its response. */
@@ -16,6 +18,10 @@ export type ChangeProgress = OperationRunState &
     report?: readonly ReportEntry[];
     /** Whether the change record and the line for the system log have been sent. */
     hasEvidence?: boolean;
+    /** The causes of a step's update. */
+    changing?: ChangeContext | undefined;
+    /** The migration that the operations run, once it is recorded. */
+    migration?: Migration | undefined;
   };
 
 export interface HostChange {

@@ -90,11 +90,11 @@ export const findServicesOfObject = (
   paths: readonly string[] = [],
 ): readonly NetworkService[] => findServicesByPath([...paths, String(readSetting(object, "path"))]);
 
-/** Checks whether older configuration files may not suit the changes of a resource type: new code, a schema or a password. */
-export const makesLastingChanges = (type: string): boolean => findSafety(type)?.restore === "lasting";
+/** Checks whether a resource type runs code that Conn3x does not know, which old files may not suit (rule C24). */
+export const mayRunMigration = (type: string): boolean => findSafety(type)?.restore === "migrates";
 
-/** Checks whether a handler runs a command. Like a lasting change, it prevents a restore by default, as it may be a migration. */
-export const isCommandHandler = isTypeOf("command_action");
+/** Checks whether a resource type has a `password` that a service's files may contain. */
+export const setsDatabasePassword = (type: string): boolean => findSafety(type)?.restore === "password";
 
 /** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
 export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access }: ReadOnlySession): boolean {

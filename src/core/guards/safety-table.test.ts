@@ -13,7 +13,7 @@ test.each([
   addKind(kind);
   onTestFinished(() => removeKind(type));
 
-  expect(safeguards.makesLastingChanges(type)).toBe(true);
+  expect(safeguards.mayRunMigration(type)).toBe(true);
   expect(safeguards.interpretsSettings(type)).toBe(true);
   expect(safeguards.hasOwnPrediction(kind, {})).toBe(false);
   expect(safeguards.changesOnlyFiles(kind)).toBe(false);
@@ -22,16 +22,16 @@ test.each([
   expect(safeguards.provesConfiguration(type, () => null)).toBe(false);
 });
 
-test("does not let a plug-in's handler prevent a restore", () => {
+test("treats a plug-in's handler like a command handler", () => {
   const type = "conn3x_acme_action";
   addKind({ ...kinds.get("conn3x_command_action")!, name: "acme_action", type });
   onTestFinished(() => removeKind(type));
-  expect(safeguards.makesLastingChanges(type)).toBe(false);
+  expect(safeguards.mayRunMigration(type)).toBe(true);
 });
 
 test("does not treat a type that is no kind as a plug-in", () => {
-  expect(safeguards.makesLastingChanges("terraform_data")).toBe(false);
-  expect(safeguards.makesLastingChanges("conn3x_inventory")).toBe(false);
+  expect(safeguards.mayRunMigration("terraform_data")).toBe(false);
+  expect(safeguards.mayRunMigration("conn3x_inventory")).toBe(false);
 });
 
 test("classifies exactly the live reads as reads", () => {

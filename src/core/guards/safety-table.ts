@@ -12,8 +12,8 @@ type Row = readonly [
    * With `rollback`, the host also reverts an unconfirmed change. `resumes` adds that a failed create is never deleted.
    */
   lockout: "guards" | "own" | "rollback" | "resumes",
-  /** Whether restoring files undoes a change (rule C24). If not, it `stays`, and older files may not suit a `lasting` one. */
-  restore: "restorable" | "stays" | "lasting",
+  /** Whether restoring files undoes a change (rule C24). If not, it `stays`. Old files may not suit code that `migrates`, or a new `password`. */
+  restore: "restorable" | "stays" | "migrates" | "password",
   /** Whether every object of the kind determines who can use a host or a database. */
   purpose: "access" | "other",
   /** Whether an object is too `specific` to be up to date on a host that has never been configured. */
@@ -46,18 +46,18 @@ const builtInRows: Readonly<Record<BuiltInKindName, Row>> = {
   toml_value:          ["files",  "guards",   "restorable", "other",  "generic",  "safe",     "none"],
   hosts_entry:         ["host",   "guards",   "restorable", "other",  "generic",  "safe",     "none"],
   limits:              ["files",  "guards",   "restorable", "other",  "generic",  "safe",     "none"],
-  package:             ["host",   "guards",   "lasting",    "other",  "generic",  "safe",     "content"],
-  package_upgrade:     ["host",   "guards",   "lasting",    "other",  "generic",  "safe",     "content"],
+  package:             ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "content"],
+  package_upgrade:     ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "content"],
   repository:          ["host",   "guards",   "stays",      "other",  "specific", "optional", "content"],
   debconf:             ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   alternatives:        ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   divert:              ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
-  flatpak:             ["host",   "guards",   "lasting",    "other",  "generic",  "safe",     "none"],
-  snap:                ["host",   "guards",   "lasting",    "other",  "generic",  "safe",     "none"],
-  python_environment:  ["host",   "guards",   "lasting",    "other",  "specific", "safe",     "content"],
+  flatpak:             ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
+  snap:                ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
+  python_environment:  ["host",   "guards",   "stays",      "other",  "specific", "safe",     "content"],
   download:            ["host",   "guards",   "restorable", "other",  "specific", "safe",     "content"],
-  archive:             ["host",   "guards",   "lasting",    "other",  "specific", "safe",     "content"],
-  git:                 ["host",   "guards",   "lasting",    "other",  "specific", "unsafe",   "content"],
+  archive:             ["host",   "guards",   "stays",      "other",  "specific", "safe",     "content"],
+  git:                 ["host",   "guards",   "stays",      "other",  "specific", "unsafe",   "content"],
   release_directory:   ["host",   "guards",   "stays",      "other",  "specific", "safe",     "content"],
   release_retention:   ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   service:             ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
@@ -87,21 +87,21 @@ const builtInRows: Readonly<Record<BuiltInKindName, Row>> = {
   acl:                 ["files",  "guards",   "restorable", "access", "generic",  "safe",     "none"],
   capabilities:        ["host",   "guards",   "stays",      "access", "generic",  "safe",     "none"],
   certificate:         ["host",   "guards",   "restorable", "other",  "specific", "safe",     "content"],
-  postgresql_database: ["host",   "guards",   "lasting",    "other",  "specific", "safe",     "data"],
-  postgresql_role:     ["host",   "guards",   "lasting",    "access", "generic",  "safe",     "none"],
-  postgresql_grant:    ["host",   "guards",   "lasting",    "access", "generic",  "safe",     "none"],
-  mysql_database:      ["host",   "guards",   "lasting",    "other",  "specific", "safe",     "data"],
-  mysql_user:          ["host",   "guards",   "lasting",    "access", "generic",  "safe",     "none"],
-  mysql_grant:         ["host",   "guards",   "lasting",    "access", "generic",  "safe",     "none"],
-  container:           ["host",   "guards",   "lasting",    "other",  "specific", "safe",     "content"],
+  postgresql_database: ["host",   "guards",   "stays",      "other",  "specific", "safe",     "data"],
+  postgresql_role:     ["host",   "guards",   "password",   "access", "generic",  "safe",     "none"],
+  postgresql_grant:    ["host",   "guards",   "stays",      "access", "generic",  "safe",     "none"],
+  mysql_database:      ["host",   "guards",   "stays",      "other",  "specific", "safe",     "data"],
+  mysql_user:          ["host",   "guards",   "password",   "access", "generic",  "safe",     "none"],
+  mysql_grant:         ["host",   "guards",   "stays",      "access", "generic",  "safe",     "none"],
+  container:           ["host",   "guards",   "stays",      "other",  "specific", "safe",     "content"],
   container_network:   ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   container_volume:    ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "data"],
-  compose:             ["host",   "guards",   "lasting",    "other",  "specific", "unsafe",   "content"],
-  command:             ["host",   "own",      "lasting",    "other",  "generic",  "safe",     "script"],
-  custom:              ["host",   "guards",   "lasting",    "other",  "generic",  "safe",     "script"],
+  compose:             ["host",   "guards",   "stays",      "other",  "specific", "unsafe",   "content"],
+  command:             ["host",   "own",      "migrates",   "other",  "generic",  "safe",     "script"],
+  custom:              ["host",   "guards",   "migrates",   "other",  "generic",  "safe",     "script"],
   custom_facts:        ["checks", "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   http_request:        ["host",   "guards",   "stays",      "other",  "specific", "safe",     "none"],
-  ansible:             ["host",   "own",      "lasting",    "other",  "generic",  "safe",     "script"],
+  ansible:             ["host",   "own",      "migrates",   "other",  "generic",  "safe",     "script"],
   stat:                ["reads",  "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   find:                ["reads",  "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   getent:              ["reads",  "guards",   "stays",      "other",  "generic",  "safe",     "none"],
@@ -112,15 +112,15 @@ const builtInRows: Readonly<Record<BuiltInKindName, Row>> = {
   wait_for:            ["waits",  "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   reboot:              ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "reboot"],
   service_action:      ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "handler"],
-  command_action:      ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "handler"],
+  command_action:      ["host",   "guards",   "migrates",   "other",  "generic",  "safe",     "handler"],
   wait_for_action:     ["waits",  "guards",   "stays",      "other",  "generic",  "safe",     "none"],
   maintenance_action:  ["host",   "guards",   "stays",      "other",  "generic",  "safe",     "handler"],
 };
 
 /** A plug-in may do anything. Plans would mislabel most plug-ins with `access`, so only their `path` counts, as for `file`. */
-const pluginRow: Row = ["host", "guards", "lasting", "other", "generic", "unsafe", "script"];
+const pluginRow: Row = ["host", "guards", "migrates", "other", "generic", "unsafe", "script"];
 
-/** A plug-in's handler is classified like `command_action`. Otherwise, its run would prevent the restore of other handlers' files. */
+/** A plug-in's handler is classified like `command_action`. */
 const pluginActionRow: Row = builtInRows.command_action;
 
 const nameColumns = ([effect, lockout, restore, purpose, adoption, followUp, repair]: Row) =>

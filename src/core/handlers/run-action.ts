@@ -235,6 +235,7 @@ async function act(
   const { run, watch, isRestart, skipReason } = operations;
   const recorded = await restore.recordStart(run, isRestart);
   const responses = await performOperations(writer, restore.limitTime(recorded), progress);
+  progress.mayHaveWorked = true;
   recordRestart(handler, operations, changeCount);
   if (watch.length > 0) request.onWatching?.();
   await performOperations(writer, watch, progress);

@@ -16,6 +16,8 @@ export interface OperationProgress {
   done: number;
   /** Whether a command was started, regardless of its outcome. */
   beganCommand?: boolean;
+  /** Whether a command was killed, or the action of a handler has succeeded. A later failure does not undo that work. */
+  mayHaveWorked?: boolean;
   /** Whether a script was started, regardless of its outcome. */
   beganScript?: boolean;
   /** Whether a script with `isCompound` was started, regardless of its outcome. */

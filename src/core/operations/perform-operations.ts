@@ -283,10 +283,11 @@ async function runScript(
 async function runCommand(
   session: HostWriter,
   operation: CommandOperation,
-  { hidesOutput = false, instance }: OperationRunState,
+  progress: OperationRunState,
   prelude: Script | undefined,
   onOutput: RunCommandRequest["onOutput"],
 ): Promise<CommandResponse> {
+  const { hidesOutput = false, instance } = progress;
   const { purpose, subject, accept, shown } = operation;
   const written = { text: operation.written, output: shown, ...logOptions(hidesOutput, purpose) };
   const response = await session.run({
@@ -297,6 +298,7 @@ async function runCommand(
     ...(onOutput && { onOutput }),
   });
   if (accept.includes(response.status)) return response;
+  if (killedStatuses.includes(response.status)) progress.mayHaveWorked = true;
   const showStream = (stream: Buffer): string =>
     toShownOutput(hidesOutput, shown(stream.toString("utf8").trim(), response.truncated));
   const output = formatStreams(showStream(response.stdout), showStream(response.stderr));
@@ -310,6 +312,9 @@ async function runCommand(
     advice,
   );
 }
+
+/** The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM. */
+const killedStatuses = [129, 130, 137, 143];
 
 /**
  * Hints for the special exit statuses in sh(1p), such as 127 for "command not found". They are only hints, because any

@@ -9,7 +9,7 @@ import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
-import { type Decision, unrestorableNote } from "../../revision/plan-decision.ts";
+import { type Decision, describeKeptFiles, unrestorableNote } from "../../revision/plan-decision.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -31,6 +31,8 @@ import {
   describeReturnedFiles,
   findRestoredMarker,
   getRestoreName,
+  hasMigrationRecord,
+  isRestoreRequested,
   listRestoringHandlers,
   recordHandler,
 } from "../restore/index.ts";
@@ -88,6 +90,8 @@ export async function buildPlanResponse(
   const besides: string[] = [];
   // The refresh has already reported a host that cannot be read.
   if (handler) besides.push(...(await describeReturnedFiles(context, handler).catch(() => [])));
+  if (handler && hasMigrationRecord(context, handler) && !isRestoreRequested([handler]))
+    besides.push(describeKeptFiles("a command of an earlier apply"));
   besides.push(...(removalResult?.removalNotes ?? []));
   const results = [removalResult, checkResult, ...guarded];
   besides.push(...results.flatMap((one) => visibleSideEffects(one?.besides)));

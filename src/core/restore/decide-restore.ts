@@ -1,27 +1,38 @@
-/** @module Decides between the old and the new files of a handler that the run will not finish (rule C24). */
+/** @module Decides between the old and the new files of a handler that has failed or cannot run (rule C24). */
 
-/** The result of a handler's `check` blocks. It is `missing` if there are none. */
-export type CheckResult =
-  { readonly status: "passed" | "missing" } | { readonly status: "failed"; readonly detail: string };
-
-interface RestoreEvidence {
-  /** Whether a notifying step has not been applied, or the handler was interrupted before it had verified the new files. */
-  readonly isDoubtful: boolean;
-  /** Whether this apply or an earlier one has made a change that the old files may not suit, such as an upgrade. */
-  readonly hasLastingChange: boolean;
+export interface RestoreEvidence {
+  /**
+   * How far the handler has come. It is `incomplete` if a notifying step has not been applied, or if an interrupt has ended
+   * the verification. It is `complete` if the handler has all its files, but another failure keeps it from running.
+   */
+  readonly stage: "failed" | "incomplete" | "complete";
+  /** The result of the handler's `check` blocks with the new files. */
+  readonly check: "passed" | "failed" | "missing";
+  /** Whether the files belong to the network or the firewall. */
+  readonly isNetwork: boolean;
+  /** Whether the handler has never succeeded, and its service was stopped. */
+  readonly isFirstStart: boolean;
+  /** Whether the handler sets `restore_on_failure = true`. */
+  readonly isRequested: boolean;
+  /** Whether something has run that the old files may not suit. */
+  readonly followsMigration: boolean;
 }
 
-/**
- * Returns what happens to the files, with the result of the check if the decision has needed it.
- *
- * @param runChecks checks the new files
- */
-export async function decideRestore(
-  { isDoubtful, hasLastingChange }: RestoreEvidence,
-  runChecks: () => Promise<CheckResult>,
-) {
-  if (isDoubtful && !hasLastingChange) return { decision: "restore", check: undefined } as const;
-  const check = await runChecks();
-  if (check.status === "failed") return { decision: "restore", check } as const;
-  return { decision: check.status === "passed" && !isDoubtful ? "keep" : "keep_and_warn", check } as const;
+export type RestoreDecision =
+  | { readonly files: "old"; readonly reason: "network" | "failed" | "incomplete" | "untested" }
+  | { readonly files: "new"; readonly reason: "first_start" | "migration" | "tested" };
+
+/** Returns the files that the host should have. The first case that applies decides. */
+export function decideRestore(evidence: RestoreEvidence): RestoreDecision {
+  const { stage, check, isNetwork, isFirstStart, isRequested, followsMigration } = evidence;
+  const hasFailed = stage === "failed" || check === "failed";
+  // The next boot would load files that no login has tested.
+  if (isNetwork) return { files: "old", reason: "network" };
+  if (isFirstStart) return { files: "new", reason: "first_start" };
+  if (hasFailed && isRequested) return { files: "old", reason: "failed" };
+  if (followsMigration) return { files: "new", reason: "migration" };
+  if (stage === "incomplete") return { files: "old", reason: "incomplete" };
+  if (hasFailed) return { files: "old", reason: "failed" };
+  if (check === "missing") return { files: "old", reason: "untested" };
+  return { files: "new", reason: "tested" };
 }

@@ -18,12 +18,12 @@ import type { ApplyRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { hasNothingToRestore } from "./default-restore.ts";
-import { getMarkerName, getStoreName, listStores } from "./restorable-step.ts";
+import { getMarkerName, getRestoreName, getStoreName, listStores } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
   describeStores,
-  getRestoreName,
+  hasMigrationRecord,
+  hasNothingToRestore,
   hasSavedFiles,
   listGroup,
   listInitialMarkers,
@@ -55,7 +55,7 @@ export async function isReverted(
     (await context.machines.getId(session)) !== undefined;
   if (isKnown && listInitialMarkers(context, handler).every(({ state }) => state === "saved")) return false;
   const output = await queryMarkers(session);
-  const markers = parseRestoreMarkers(output).filter((marker) => marker.store === store);
+  const markers = parseRestoreMarkers(output).filter((one) => one.store === store && one.state !== "kept");
   const now = new Set(listChanges(planned));
   if (markers.some(({ state, to }) => state === "restored" && now.has(to)))
     throw new InstanceFailure(handler.stopHolding ? expiredError(session) : unappliedError(session));
@@ -106,7 +106,8 @@ export async function finishHandler(
   const seen = listChanges(prior);
   const mayHaveFiles =
     wasPending || hasSavedFiles(context, handler) || listChanges(planned).some((one) => !seen.includes(one));
-  if (mayHaveFiles && !hasNothingToRestore(context, handler))
+  const hasFiles = mayHaveFiles && !hasNothingToRestore(context, handler);
+  if (hasFiles || hasMigrationRecord(context, handler))
     await discard(context, handler, note, findSuccessor(context, handler));
   handler.progress.outcome = "finished";
 }
@@ -137,7 +138,7 @@ export async function abandonHandler(
   const handler = context.restores.getHandler(session, getStoreName(name));
   handler.lastRun ??= stored;
   handler.progress.outcome = "finished";
-  if (hasSavedFiles(context, handler))
+  if (hasSavedFiles(context, handler) || hasMigrationRecord(context, handler))
     await discard(context, handler, note).catch((error) => note(leftoverWarning(error)));
 }
 
@@ -166,7 +167,8 @@ export async function discardOrphanedFiles(
   if (session === undefined || context.machines.hasFailed(session)) return [];
   const stores = listStores(prior).filter((store) => {
     const handler = context.restores.getHandler(session, store);
-    return !handler.declared && !handler.lastRun && hasSavedFiles(context, handler);
+    if (handler.declared || handler.lastRun) return false;
+    return hasSavedFiles(context, handler) || hasMigrationRecord(context, handler);
   });
   if (stores.length === 0) return [];
   const discarding = discardStore({ stores, owned: [getMarkerName(type, plainObject(prior).id)] });

@@ -33,7 +33,7 @@ export async function isFirstStart(context: ProviderContext, handler: RestoringH
 }
 
 /** An external engine drops a pending handler from the state, so an earlier restore is then the only evidence. */
-export function hasRunBefore(context: ProviderContext, handler: RestoringHandler): boolean {
+function hasRunBefore(context: ProviderContext, handler: RestoringHandler): boolean {
   if (handler.lastRun !== undefined) return !isSkipped(handler.lastRun);
   return context.engine !== "embedded" && wasRestored(context, handler);
 }

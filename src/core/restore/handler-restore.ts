@@ -1,5 +1,4 @@
 /** @module Wraps one run of a handler, so that a failure restores the files of its steps (rule C24). */
-import { appendDetail } from "../../diagnostics/diagnostic.ts";
 import { getRoute } from "../../host/login/index.ts";
 import { keepFiles, markHealthy, markStarted, restoreFiles } from "../../host/shell/restore/restore-store.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
@@ -10,24 +9,24 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
-import { isCommandHandler } from "../guards/kind-safeguards.ts";
+import { isMigration } from "../migrations/migration-scope.ts";
 import type { HandlerParts } from "../network/load-with-rollback.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { type HandlerChannels, prepareHandlerChannels } from "../operations/spare-channels.ts";
 import { getChangeKey } from "../plan/earlier-changes.ts";
 import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
-import { findLastingChange, hasNothingToRestore } from "./default-restore.ts";
 import { isReverted } from "./finish-handler.ts";
 import { isFirstStart } from "./first-start.ts";
 import { listChangedServices } from "./network-files.ts";
 import { withTimeLimit } from "./recover-service.ts";
 import { listStores } from "./restorable-step.ts";
-import { describeDeclined, keepFirstFiles, restoreAfterFailure } from "./restore-on-failure.ts";
+import { restoreAfterFailure } from "./restore-on-failure.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
   describeStores,
   findAction,
   findServiceHash,
+  hasNothingToRestore,
   listGroup,
   listServiceHandlers,
   sendStoreRequest,
@@ -78,7 +77,7 @@ export async function createHandlerRestore(
   if (record) await context.machines.getId(session);
   const handler = record && !hasNothingToRestore(context, record) ? record : undefined;
   // The action changes the status of the service, and ends a deferred start.
-  const isFirst = handler && (await isFirstStart(context, handler));
+  const isFirst = handler !== undefined && (await isFirstStart(context, handler));
   /** Returns the handlers whose saved files the action affects. */
   const listAffected = (): readonly RestoringHandler[] =>
     handler
@@ -86,12 +85,15 @@ export async function createHandlerRestore(
       : listServiceHandlers(context, session, service && computeShortHash(service.serviceKey));
   return {
     isEnabled: handler !== undefined,
-    /** Checks whether the next handler must wait for the result, because a restore could change its files or its service. */
+    /** Checks whether the next handler must wait for the result, because it may be a migration or share a restore. */
     affectsOthers(): boolean {
       if (handler === undefined) return false;
       const sharesStep = (other: RestoringHandler) =>
         !other.progress.savedSteps.isDisjointFrom(handler.progress.savedSteps);
-      const isAffected = (other: RestoringHandler) => listAffected().includes(other) || sharesStep(other);
+      const mayMigrate = ({ declared, progress }: RestoringHandler) =>
+        declared !== undefined && !progress.outcome && isMigration(declared.kind.type, declared.planned);
+      const isAffected = (other: RestoringHandler) =>
+        listAffected().includes(other) || sharesStep(other) || mayMigrate(other);
       return context.restores.listHandlers(session).some((one) => one !== handler && isAffected(one));
     },
     /** Repeats the removals of files that an earlier restore has undone. */
@@ -152,23 +154,15 @@ ${first.script}`;
       (writer: HostWriter): Promise<T> =>
         run(writer).catch(async (error: unknown) => {
           const failure = toDiagnostic(error);
-          if (handler === undefined) {
-            const lasting = record?.progress.hasUnsavedFiles ? findLastingChange(context, record) : undefined;
-            if (lasting) throw new InstanceFailure(appendDetail(failure, describeDeclined(lasting)));
-            throw error;
-          }
-          if (handler.progress.outcome === "restored") throw error;
+          if (handler === undefined || handler.progress.outcome === "restored") throw error;
           // An interrupt has not found a fault, so the handler counts as unfinished.
           if (failure.code === "run-interrupted") throw error;
-          const recover = isFirst ? keepFirstFiles : restoreAfterFailure;
-          throw new InstanceFailure(appendDetail(failure, await recover(context, handler, failure)));
+          throw new InstanceFailure(await restoreAfterFailure(context, handler, failure, isFirst));
         }),
     /** Remembers the handler's name, because a later restore on the host reports the handlers that it does not repeat. */
     recordSuccess(name: string): void {
       const { hosts, completed } = context.restores;
       const host = getRoute(session);
-      if (isCommandHandler(request.type))
-        context.restores.recordLastingChange(session, context.kinds.get(request.type)!);
       if (hosts.has(host)) completed.getOrInsert(host, []).push({ name, serviceKey: service?.serviceKey });
     },
   };

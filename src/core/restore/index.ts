@@ -3,12 +3,13 @@
  * `createHandlerRestore` wraps a handler's run. See "Restoring files" in docs/dev/architecture.md.
  */
 
-export { mustSaveFiles } from "./default-restore.ts";
 export { abandonHandler, discardOrphanedFiles, finishHandler } from "./finish-handler.ts";
 export { createHandlerRestore, type HandlerRestore, prepareNextHandler } from "./handler-restore.ts";
 export {
   attributeToRestore,
   findRestoredMarker,
+  getRestoreName,
+  getStoreName,
   listOverwrittenStores,
   listRemovalMarkers,
   listRestoringHandlers,
@@ -19,7 +20,7 @@ export {
 } from "./restorable-step.ts";
 export { restoreUnfinished } from "./restore-on-failure.ts";
 export type { RestoringHandler } from "./restore-records.ts";
-export { getRestoreName, recordHandler } from "./restoring-handlers.ts";
+export { hasMigrationRecord, isRestoreRequested, recordHandler } from "./restoring-handlers.ts";
 export { removeReturnedEdits } from "./returned-edits.ts";
 export { describeReturnedFiles } from "./returned-files.ts";
 export {

@@ -8,9 +8,18 @@ import { getHousekeepingWriter } from "../change/change-host.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { toDiagnostic } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import type { CheckResult } from "./decide-restore.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { findAction, type HandlerAction } from "./restoring-handlers.ts";
+
+/** The result of a handler's `check` blocks. It is `missing` if there are none. */
+export type CheckResult =
+  { readonly status: "passed" | "missing" } | { readonly status: "failed"; readonly detail: string };
+
+/** The state of a service after its action was repeated, and the sentences for the handler's error. */
+export interface Recovery {
+  readonly health: "healthy" | "failed" | "unknown";
+  readonly text: string;
+}
 
 /** The time in seconds for an action without a limit of its own. With its defaults, systemd ends a restart within 180 s. */
 const defaultTimeLimit = 300;
@@ -58,14 +67,17 @@ interface Repetition {
   readonly hasTimedOut: boolean;
 }
 
-/** Repeats the action of a handler and verifies the result. Returns the sentences for the handler's error. */
+/** Repeats the action of a handler and verifies the result. */
 export async function recoverService(
   handler: RestoringHandler,
   { isRestart, isPrivate, hasTimedOut }: Repetition,
-): Promise<{ readonly text: string; readonly isHealthy?: true }> {
+): Promise<Recovery> {
   const action = findAction(handler);
   if (action === undefined)
-    return { text: "The service may have loaded the new files. If it does not work, restart it." };
+    return {
+      health: "unknown",
+      text: "The service may have loaded the new files. If it does not work, restart it.",
+    };
   const { kind, settings, service } = action;
   const run = (operations: readonly Operation[], hides = false) =>
     perform(handler, operations, hides || isPrivate || action.hidesOutput);
@@ -76,6 +88,7 @@ export async function recoverService(
       const obstacle = parseSkipReason(responses.at(-1));
       if (obstacle)
         return {
+          health: "unknown",
           text: `The action was not repeated, because ${obstacle}. It may be recovering its data, so Conn3x did not stop it. Before the next apply restarts it, wait until it has started, or stop it yourself.`,
         };
     }
@@ -90,18 +103,35 @@ export async function recoverService(
     if (doubt === undefined)
       return {
         text: "The action ran again, and the service is healthy again.",
-        isHealthy: true,
+        health: "healthy",
       };
     // The action of a service that has just started only checks that it has not crashed.
     if (service) await run(kind.run({ ...request, started: { ...service, isComplete: true } }));
     return {
+      health: "unknown",
       text: `The action ran again. Check the service yourself, because only the verification of the new configuration is known, and it still fails:\n${doubt.detail}`,
     };
   } catch (error) {
     return {
+      health: "failed",
       text: `The action ran again, but the service is still not healthy:\n${toDiagnostic(error).detail}`,
     };
   }
+}
+
+/** Repeats the action of a handler with the new files, which may at least let the service start. Returns a sentence. */
+export async function repeatAction(handler: RestoringHandler, { isRestart }: Repetition): Promise<string> {
+  const { kind, settings } = findAction(handler)!;
+  const run = kind.run({
+    ...toObjectRequest(kind, settings),
+    started: undefined,
+    restoresFiles: true,
+    isRestart,
+  });
+  return perform(handler, withTimeLimit(run), true).then(
+    () => "The action has loaded them again.",
+    () => "The action still fails with them.",
+  );
 }
 
 /** Returns the settings whose `verify` blocks belong to the restored files, or undefined if they are not known. */

@@ -36,6 +36,14 @@ export function listRestoringHandlers(object: Value): readonly string[] | undefi
 export const notifiesRemoteHandler = (object: Value): boolean =>
   readRestoredBy(object)?.includes(remoteHandlerName) === true;
 
+/** Returns the name under which a handler's steps save their files, or undefined if it restores none. */
+export function getRestoreName(handler: Value): string | undefined {
+  const fields = getFields(handler);
+  if (fields?.get("restore_on_failure")?.data === false) return undefined;
+  const name = fields?.get("restore_name")?.data;
+  return typeof name === "string" ? name : undefined;
+}
+
 /** The number of characters at the start of a directory's name that depend only on the handler's circuit. */
 const circuitLength = 6;
 

@@ -2,7 +2,7 @@
 
 import { getRoute } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
-import type { ActionKind, Kind } from "../../resources/framework/kind.ts";
+import type { ActionKind } from "../../resources/framework/kind.ts";
 import type { Route } from "../../values/host-identifiers.ts";
 import type { Value } from "../../values/value.ts";
 import type { HandlerChannels } from "../operations/spare-channels.ts";
@@ -17,8 +17,12 @@ export interface RestoringHandler {
   readonly store: string;
   session: ReadOnlySession;
   progress: RestoreProgress;
+  /** The settings of the steps that have saved files, with their secrets. */
+  readonly stepConfigs: Value[];
   /** The latest request for the handler. It is missing if only the handler's steps have been seen. */
   declared?: HandlerRequest & { readonly kind: ActionKind };
+  /** Whether the latest request has created or deleted the handler, as an external engine does before it runs one. */
+  isReplaced?: boolean;
   /** The stored instance from before this run. */
   lastRun?: Value;
   findSharedChange?: ApplyRequest["findSharedChange"];
@@ -32,22 +36,22 @@ export interface RestoringHandler {
   prepared?: { readonly channels: HandlerChannels; readonly changeCount: number } | undefined;
 }
 
+/** Work that the old files of a handler may not suit. See `src/core/migrations`. */
+export interface Migration {
+  readonly id: string;
+  /** The step or handler, as it appears in a message. */
+  readonly name: string;
+  readonly recordedFor: Set<RestoringHandler>;
+  affects(handler: RestoringHandler): boolean;
+}
+
 export class RestoreRecords {
   /** The handlers by host and directory. */
   readonly hosts = new Map<Route, Map<string, RestoringHandler>>();
   /** The handlers of any kind that have run, by host. `serviceKey` is missing for a command. */
   readonly completed = new Map<Route, { readonly name: string; readonly serviceKey: string | undefined }[]>();
-  /** The first change on each host that older files may not suit, such as an upgrade or a command. */
-  readonly lastingChanges = new Map<Route, string>();
-  /** The first such change that a step has made on any host. */
-  lastingStep: string | undefined;
-
-  recordLastingChange(session: ReadOnlySession, { name, role }: Kind): void {
-    const host = getRoute(session);
-    const change = `a ${name} ${role === "step" ? "step" : "handler"}`;
-    this.lastingChanges.getOrInsert(host, change);
-    if (role === "step") this.lastingStep ??= change;
-  }
+  /** The migrations that this run has started. The records on the hosts outlast them. */
+  readonly migrations = new Set<Migration>();
 
   getHandler(session: ReadOnlySession, store: string): RestoringHandler {
     const host = getRoute(session);
@@ -55,7 +59,8 @@ export class RestoreRecords {
     return handlers.getOrInsertComputed(store, () => ({
       store,
       session,
-      progress: { savedSteps: new Set(), unrestorable: [] },
+      stepConfigs: [],
+      progress: { savedSteps: new Set(), addresses: new Map(), unrestorable: [] },
     }));
   }
 

@@ -25,19 +25,12 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import {
   getMarkerName,
   getReleaseMarkerName,
+  getRestoreName,
   getStoreName,
   isOfSameCircuit,
   listRestoringHandlers,
 } from "./restorable-step.ts";
 import type { HandlerRequest, RestoringHandler } from "./restore-records.ts";
-
-/** Returns the name under which a handler's steps save their files, or undefined if it restores none. */
-export function getRestoreName(handler: Value): string | undefined {
-  const fields = getFields(handler);
-  if (fields?.get("restore_on_failure")?.data === false) return undefined;
-  const name = fields?.get("restore_name")?.data;
-  return typeof name === "string" ? name : undefined;
-}
 
 /**
  * Records a planned or applied handler. External engines delete a replaced handler before its steps, so the provider knows
@@ -61,6 +54,7 @@ export function recordHandler(
   if (!isDeletion || handler.declared === undefined)
     handler.declared = { kind, prior, planned, config, sensitivePaths: sensitivePaths ?? [] };
   if (!isNull(prior)) handler.lastRun ??= prior;
+  handler.isReplaced = isDeletion || isNull(prior);
   handler.session = session;
   handler.findSharedChange ??= request.findSharedChange;
   return handler;
@@ -175,16 +169,40 @@ export function describeStores(
   return { stores: handlers.map(({ store }) => store), owned: [...new Set([...steps, ...evidence])] };
 }
 
-/** Returns the markers that a handler's directory had when this run identified the host. */
+/** Returns the markers that a handler's directory had when this run identified the host, apart from migrations. */
 export const listInitialMarkers = (
   { machines }: ProviderContext,
   { session, store }: RestoringHandler,
-): readonly RestoreMarker[] => machines.getRestoreMarkers(session).filter((one) => one.store === store);
+): readonly RestoreMarker[] =>
+  machines.getRestoreMarkers(session).filter((one) => one.store === store && one.state !== "kept");
 
 export const hasSavedFiles = (context: ProviderContext, handler: RestoringHandler): boolean =>
   handler.progress.saving !== undefined ||
   handler.progress.hasInheritedFiles ||
   listInitialMarkers(context, handler).length > 0;
+
+/** Checks whether a group of handlers has one with `restore_on_failure = true`. */
+export const isRestoreRequested = (group: readonly RestoringHandler[]): boolean =>
+  group.some(({ declared }) => {
+    if (declared === undefined) return false;
+    const object = isNull(declared.planned) ? declared.prior : declared.planned;
+    return getFields(object)!.get("restore_on_failure")?.data === true;
+  });
+
+/** Checks whether a handler restores by default, and no step has saved a file for its service. It then costs no request. */
+export function hasNothingToRestore(context: ProviderContext, handler: RestoringHandler): boolean {
+  const group = listGroup(context, handler);
+  if (isRestoreRequested(group) || !context.machines.isIdentified(handler.session)) return false;
+  return group.every((one) => one.declared !== undefined && !hasSavedFiles(context, one));
+}
+
+/** Checks whether this run or an earlier one has recorded a migration for a handler. */
+export const hasMigrationRecord = (
+  { machines }: ProviderContext,
+  { session, store, progress }: RestoringHandler,
+): boolean =>
+  progress.hasMigrationRecord ||
+  machines.getRestoreMarkers(session).some((one) => one.store === store && one.state === "kept");
 
 /** Returns the output of `c3x_print_returned`, or undefined if the host had no removal when this run identified it. */
 export async function queryReturned(

@@ -21,9 +21,9 @@ import {
   encodePrivateField,
   privateToJson,
 } from "../stored/private-data.ts";
-import { getStoreName, listStores, ownsFiles, savesFiles } from "./restorable-step.ts";
+import { getRestoreName, getStoreName, listStores, ownsFiles, savesFiles } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { getRestoreName, listGroup, queryReturned } from "./restoring-handlers.ts";
+import { listGroup, queryReturned } from "./restoring-handlers.ts";
 
 /**
  * Returns the record of an edit that a request removes, or replaces with the edit that has the ID `successor`. It has the

@@ -36,7 +36,6 @@ import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { mustSaveFiles } from "./default-restore.ts";
 import { holdNetworkFiles, recordServices } from "./network-files.ts";
 import { recordFinishedStep } from "./record-finished-step.ts";
 import {
@@ -92,7 +91,7 @@ async function prepareSaving({
   const { context, session, request, action } = step;
   const kind = context.kinds.get(request.type) as StepKind;
   const instance = getInstance(step);
-  const isSaved = mustSaveFiles({ ...step, kind }, instance);
+  const isSaved = savesFiles(kind, instance);
   if (action === "remove" && !isSaved && !request.isRecreated)
     recordUnrestorable({ ...step, kind }, instance, "the removal of ");
   else if (action === "remove" && stopsUnitOnRemoval(kind, instance))
@@ -111,6 +110,9 @@ async function prepareSaving({
   const id = String(resolveId(kind, plainObject(instance)));
   const isPublic = request.isPriorPublic === true && !usesSecretForm(plainObject(request.prior));
   const own = { step: getMarkerName(kind.type, id), from: getPriorRevision(kind, request), paths, isPublic };
+  if (request.instance)
+    for (const store of listStores(instance))
+      context.restores.getHandler(session, store).progress.addresses.set(own.step, request.instance.address);
   if (action === "remove") {
     if (ownsFiles(kind)) return [{ ...own, mode: "remove" }];
     return [{ ...own, mode: "remove-edit", record: encodeRemovedEdit(kind, request) }];
@@ -224,7 +226,7 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
     const { kind, object } = toEditStep(edit) ?? {};
     if (kind === undefined || object === undefined || !Array.isArray(object.restored_by)) continue;
     const instance = fromPlain(object, schemaType(kind.schema));
-    if (!mustSaveFiles({ ...step, kind }, instance)) continue;
+    if (!savesFiles(kind, instance)) continue;
     const isEnded = ended.includes(edit);
     if (!isEnded && (await areInPlace({ ...context, facts }, session, [edit], "act"))) continue;
     const paths = [context.names.resolve(getRoute(session), edit.path)].filter(isRestorablePath);
@@ -259,7 +261,7 @@ export async function recordNewVersions(
   { isIdle, hasDrift }: StepResult,
 ): Promise<string | undefined> {
   const { session, kind } = step;
-  const isSaved = mustSaveFiles(step, state);
+  const isSaved = savesFiles(step.kind, state);
   if (!isSaved && !isIdle) recordUnrestorable(step, state);
   const removals = listRemovalMarkers(step, state);
   if (!isSaved && removals.length === 0) return undefined;
@@ -328,6 +330,5 @@ function recordUnrestorable({ context, session, kind }: StepScope, object: Value
   for (const store of listStores(object)) {
     const { progress } = context.restores.getHandler(session, store);
     progress.unrestorable.push(`${prefix}${kind.name} ${formatId(kind, plainObject(object))}`);
-    progress.hasUnsavedFiles ||= savesFiles(kind, object);
   }
 }

@@ -53,12 +53,7 @@ export function watchFailures(context: ProviderContext, apply: Apply): Apply {
     const diagnostics = [...response.diagnostics];
     activity.restoring = Promise.allSettled([activity.restoring, ...activity.running]).then(async () => {
       for (const handler of context.restores.listHandlers(session))
-        diagnostics.push(
-          ...(await restoreUnfinished(context, handler, {
-            isIncomplete: true,
-            findLastingChange: () => context.restores.lastingStep,
-          })),
-        );
+        diagnostics.push(...(await restoreUnfinished(context, handler, { isIncomplete: true })));
     });
     await activity.restoring;
     return { ...response, diagnostics };

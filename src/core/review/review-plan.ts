@@ -16,6 +16,7 @@ import { findConflicts } from "./find-conflicts.ts";
 import { findUnmetNeeds } from "./find-unmet-needs.ts";
 import { PartialView } from "./partial-view.ts";
 import { retainShared } from "./retain-shared.ts";
+import { reviewMigrations } from "./review-migrations.ts";
 import { reviewRestores } from "./review-restores.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -90,6 +91,10 @@ function addForecasts(changes: readonly Change[], view: PlanView): Map<Change, V
   }
   for (const [{ change }, added] of reviewRestores(sequence, view === "complete"))
     revise(change, ({ decision }) => ({ decision: { ...decision, ...added } }));
+  for (const [{ change }, note] of reviewMigrations(sequence))
+    revise(change, ({ decision }) => ({
+      decision: { ...decision, besides: [...(decision.besides ?? []), note] },
+    }));
   // The plan checks of a handler do not apply if it is skipped.
   for (const [{ change }, evidence] of findRunEvidence(sequence, changes))
     revise(change, ({ decision }) => ({ decision: withRunEvidence(decision, evidence), errors: undefined }));

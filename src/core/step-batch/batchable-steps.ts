@@ -28,7 +28,7 @@ import { findRefusal } from "../path-rule/check-paths.ts";
 import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { findRestoredMarker, listOverwrittenStores, listStores, mustSaveFiles } from "../restore/index.ts";
+import { findRestoredMarker, listOverwrittenStores, listStores, savesFiles } from "../restore/index.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
 /** A step or a removal in a batch, together with its operations. */
@@ -48,7 +48,7 @@ export type BatchedStep = BatchMember<StartedStep>;
 function getSavingScope(step: GuardedStep, object: PlainObject, instance: Value): string | undefined {
   // Only a step that is applied alone starts the timer of a network file.
   if (findServicesOfObject(instance).length > 0) return undefined;
-  if (!mustSaveFiles(step, instance)) return "";
+  if (!savesFiles(step.kind, instance)) return "";
   if (isNetworkObject(instance)) return undefined;
   const mayBeRestored =
     !step.context.machines.isIdentified(step.session) || findRestoredMarker(step, instance) !== undefined;

@@ -37,7 +37,7 @@ import { destroyObject } from "./destroy-instance.ts";
 import { planEarlyUpdate } from "./disabled-instance.ts";
 import { precedesHandler } from "./pending-handlers.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
-import { findLastingChange } from "./request-restore.ts";
+import { findShardMigration } from "./request-restore.ts";
 import { evaluateRetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
 
@@ -104,7 +104,7 @@ export async function applyInstance(
     ignoresErrors: ignoreErrors,
     mayRetry: () => context.store.problem === undefined,
     precedesHandler: () => !ignoreErrors && precedesHandler(context.decided, instance),
-    findSharedChange: () => findLastingChange(context, instance),
+    findSharedChange: () => findShardMigration(context, instance),
   };
   const response = skipResponse ?? (await context.provider.applyResource(request));
   const isSkippedHandler = skipResponse !== undefined;

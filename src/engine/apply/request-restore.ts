@@ -1,20 +1,17 @@
 /** @module Has the provider restore the files of a handler that a failure or an interrupt has stopped (rule C24). */
 
-import { getRestoreName, listRestoringHandlers, makesLastingChanges } from "../../core/index.ts";
+import { getRestoreName, listRestoringHandlers, mayRunMigration } from "../../core/index.ts";
 import { memoize } from "../../values/memoize.ts";
-import { stepPath } from "../../values/step-name.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { type ApplyContext, locateDiagnostics, reportAll } from "./apply-context.ts";
 import { mayChangeHost } from "./handler-invalidation.ts";
-import { hasChangedHost } from "./has-changed-host.ts";
 
-const indexChanges = memoize(({ deletes, others }: PlanningResult) => ({
-  byHost: Map.groupBy([...deletes, ...others].filter(mayChangeHost), ({ subject }) => subject.host),
-  byResource: Map.groupBy(others.filter(mayChangeHost), ({ resource }) => resource),
-}));
+const indexChanges = memoize(({ deletes, others }: PlanningResult) =>
+  Map.groupBy([...deletes, ...others].filter(mayChangeHost), ({ subject }) => subject.host),
+);
 
 /** Restores the files after the task of an instance, if it is such a handler. All steps that notify it have ended by then. */
 export async function requestRestore(context: ApplyContext, handler: PlannedInstance): Promise<void> {
@@ -24,7 +21,7 @@ export async function requestRestore(context: ApplyContext, handler: PlannedInst
   const [object, marks] = isNull(planned) ? [existing!.object, existing!.marks] : [planned, handler.marks];
   const name = getRestoreName(object);
   if (name === undefined) return;
-  const onHost = indexChanges(decided).byHost.get(subject.host) ?? [];
+  const onHost = indexChanges(decided).get(subject.host) ?? [];
   const notifies = (step: PlannedInstance) =>
     [step.planned, step.existing?.object].some((one) => one && listRestoringHandlers(one)?.includes(name));
   const diagnostics = await provider.restoreFiles?.(
@@ -35,40 +32,24 @@ export async function requestRestore(context: ApplyContext, handler: PlannedInst
       ...{ planned, config, plannedPrivate },
       ...(existing?.login && { login: existing.login }),
       sensitivePaths: marks.map(({ path }) => path),
-      findSharedChange: () => findLastingChange(context, handler),
+      findSharedChange: () => findShardMigration(context, handler),
     },
     {
       isIncomplete: onHost.some((step) => notifies(step) && failureTracker.blocksHost(step)),
-      findLastingChange: () => findLastingChange(context, handler, onHost),
     },
   );
   reportAll(context, locateDiagnostics(handler, withoutSecrets(diagnostics ?? [], object, marks)));
 }
 
-/**
- * Finds a change in the handler's circuit on its host, in a `run_once` step, or in a circuit that the handler depends on.
- *
- * @param onHost the changes on the handler's host. Without them, only `run_once` steps count.
- */
-export function findLastingChange(
-  context: ApplyContext,
-  { subject, loaded }: PlannedInstance,
-  onHost?: readonly PlannedInstance[],
+/** Finds an earlier `run_once` migration of a sharded run. Its shard cannot record it on the hosts of the others. */
+export function findShardMigration(
+  { loaded, shard }: ApplyContext,
+  handler: PlannedInstance,
 ): string | undefined {
-  const { decided, failureTracker, shard } = context;
-  const hasChanged = (step: PlannedInstance) =>
-    !isNull(step.planned) && !failureTracker.isFailedOrSkipped(step) && hasChangedHost(context, step);
-  for (const [address, { resource, type }] of context.loaded.resources) {
-    const { circuit, runOnce } = resource.origin ?? {};
-    const isEarlier = loaded?.allPredecessors.includes(address) ?? false;
-    if (!makesLastingChanges(type.name) || !(isEarlier || circuit === subject.circuit)) continue;
-    if (onHost === undefined && !runOnce) continue;
-    const own = onHost?.filter((step) => step.resource === address) ?? [];
-    const isShared = runOnce || (circuit !== subject.circuit && own.length === 0);
-    const step = (isShared ? (indexChanges(decided).byResource.get(address) ?? []) : own).find(hasChanged);
-    if (step !== undefined) return stepPath(step.subject);
-    // Only the plans of other shards are known.
-    if (isShared && isEarlier && shard?.hasPlannedChanges(address)) return address;
-  }
-  return undefined;
+  if (shard === undefined) return undefined;
+  return handler.loaded?.allPredecessors.find((address) => {
+    const earlier = loaded.resources.get(address);
+    if (!earlier?.resource.origin?.runOnce) return false;
+    return mayRunMigration(earlier.type.name) && shard.hasPlannedChanges(address);
+  });
 }

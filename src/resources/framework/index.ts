@@ -80,7 +80,7 @@ export {
 } from "./compare-settings.ts";
 export { knownEntries, hasUnknown, knownSettings, knownStrings } from "./known-setting-values.ts";
 export { runsWhenChanged } from "./rerun-condition.ts";
-export { nameImport, onRemove, onRemoveKeepByDefault, presence } from "./settings.ts";
+export { migrationScope, nameImport, onRemove, onRemoveKeepByDefault, presence } from "./settings.ts";
 export { actionTriggers, runAgainOnTriggers, stepTriggers } from "./triggers.ts";
 export {
   type Config,

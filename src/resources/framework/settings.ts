@@ -14,8 +14,17 @@ import {
   string,
   stringList,
 } from "../../values/schema/schema.ts";
-import { listOf, mapOf, stringType } from "../../values/type.ts";
+import { boolType, listOf, mapOf, objectOf, stringType } from "../../values/type.ts";
 import { Unknown } from "../../values/value-representation.ts";
+
+/** The setting of the kinds that run a user's code, which may be a migration (rule C24). */
+export const migrationScope = ofType(objectOf({ circuits: listOf(stringType), all_hosts: boolType }), {
+  optional: true,
+  internal: true,
+  hostEffect: false,
+  description:
+    "The handlers that keep their new files after this code has run: those of `circuits`, on this host or on `all_hosts`. Without it, all handlers on this host do. Conn3x sets it when it compiles a circuit.",
+});
 
 /** The schema of the `drift` block. It is added to every resource type that reads settings back from the host. */
 export const driftBlock: BlockSchema = {

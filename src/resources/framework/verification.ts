@@ -37,7 +37,7 @@ const restoreSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether a failure of the handler restores the files that its notifying steps have changed since it last succeeded. By default, a `service` handler restores them unless the apply has also changed a package or a database, or run a command, on the host. Files of the network or the firewall are always restored by default, also by a `command` handler.",
+      "Whether a failure of the handler restores the files that its notifying steps have changed since it last succeeded. By default, a `service` handler restores them unless a command that may be a migration has run since then. Files of the network or the firewall are always restored by default, also by a `command` handler.",
   }),
   restore_name: string({
     optional: true,

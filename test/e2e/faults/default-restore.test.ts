@@ -86,7 +86,7 @@ systemctl reset-failed lab-web; systemctl restart lab-web`);
           config("better") +
           file("new", "/srv/app/new", "fine") +
           step("failure", "command", 'run = "false"', "");
-        expect(await apply(1, steps)).not.toContain("restored");
+        expect(await apply(1, steps, 'check {\ncommand { run = "true" }\n}')).not.toContain("restored");
         expect(await sh("ls /var/lib")).toContain("conn3x-restore");
         await apply(0, steps, "", "-destroy");
         expect(await sh("ls /var/lib")).not.toContain("conn3x-restore");
@@ -102,8 +102,9 @@ systemctl reset-failed lab-web; systemctl restart lab-web`);
     test("keeps the files of an apply that has run a command, until the handler requests their restore", async () => {
       await apply(0, config("good"));
       const steps = config("broken") + step("migrate", "command", 'run = "true"', "");
-      expect(await apply(1, steps)).toContain("may not suit the changes of a command step");
-      expect(await apply(1, steps)).toContain("may not suit the changes of an earlier apply");
+      const name = runner === "plain" ? "a command step" : "web/migrate";
+      expect(await apply(1, steps)).toContain(`may not suit the changes of ${name}`);
+      expect(await apply(1, steps)).toContain("may not suit the changes of an earlier command");
       expect(await readService()).toBe("failed\nbroken");
       await apply(1, steps, "restore_on_failure = true");
       expect(await readService()).toBe("active\ngood");
@@ -114,7 +115,8 @@ systemctl reset-failed lab-web; systemctl restart lab-web`);
       const steps =
         step("first", "file", 'path = "/srv/app/code"\ncontent = "2"', "notify = [handler.migrate]") +
         config("broken").replace("notify", "depends_on = [handler.migrate]\nnotify");
-      expect(await apply(1, steps + migrate)).toContain("may not suit the changes of a command handler");
+      const name = runner === "plain" ? "a command handler" : "web/migrate";
+      expect(await apply(1, steps + migrate)).toContain(`may not suit the changes of ${name}`);
       expect(await readService()).toBe("failed\nbroken");
     });
 

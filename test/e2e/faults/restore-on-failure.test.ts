@@ -325,9 +325,9 @@ handler "early" {\nservice {\nname = "lab-web"\naction = "reload"\n}\nrestore_on
       failure +
       file("new", "/srv/app/new", "fine");
     expect(await applyAndFail(steps("half"))).toMatch(
-      /changes of web\/migrate, so .* stay as they are: \/etc\/lab-web\/config/,
+      /changes of web\/migrate, so the new files stay: \/etc\/lab-web\/config/,
     );
-    expect(await applyAndFail(steps("other"))).toContain("changes of an earlier apply");
+    expect(await applyAndFail(steps("other"))).toContain("changes of an earlier command");
     expect(await sh("cat /etc/lab-web/config")).toBe("other");
     expect(await applyAndFail(steps("typo"))).toMatch(/check failed with the new files.*healthy again/);
     await expectServing("good");

@@ -9,7 +9,7 @@ import { onDiagnosticSent } from "../../../../provider/server/wire/diagnostics.t
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 
 /** The fields of a diagnostic that the plug-in protocol cannot carry. */
-type ExtraDiagnosticFields = Pick<Diagnostic, "code" | "shortReason" | "key" | "until">;
+type ExtraDiagnosticFields = Pick<Diagnostic, "code" | "shortReason" | "key" | "until" | "restoredSteps">;
 
 /**
  * Returns the code and short reason of the provider diagnostic with this summary and detail, or undefined if the

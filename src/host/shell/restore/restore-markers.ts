@@ -7,7 +7,8 @@ export interface RestoreMarker {
   /**
    * `saved` while the step's change is on the host, and `restored` after a failure has undone it. The state is `reverted`
    * if the configuration has since returned to the restored version. A marker with the state `service` has no step, and
-   * holds the hash of the handler's service instead. Likewise, `network` names a network service whose files are saved.
+   * holds the hash of the handler's service instead. Likewise, `network` names a network service whose files are saved,
+   * and `kept` a migration that the old versions may not suit.
    */
   readonly state: string;
   readonly step: string;
@@ -25,7 +26,7 @@ for d in $c3x_private_dirs; do cd "$d" && printf 'marker %s\n' */*.*.*.* */start
 export const parseRestoreMarkers = (output: string): readonly RestoreMarker[] =>
   [
     ...output.matchAll(
-      /^marker ([\da-f]{16})\/(saved|restored|reverted|service|network)\.([\da-f]{16})\.(?:([\da-f]{16})|none|passed)\.([\da-f]{16}|none|gone)$/gm,
+      /^marker ([\da-f]{16})\/(saved|restored|reverted|service|network|kept)\.([\da-f]{16})\.(?:([\da-f]{16})|none|passed)\.([\da-f]{16}|none|gone)$/gm,
     ),
   ].map(([, store, state, step, from = "none", to]) => ({ store, state, step, from, to }) as RestoreMarker);
 

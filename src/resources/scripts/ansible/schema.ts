@@ -7,6 +7,7 @@ import {
   dynamic,
   ignoreSecretChanges,
   isPlainObject,
+  migrationScope,
   type Plain,
   type Show,
   stepTriggers,
@@ -122,6 +123,7 @@ export const ansibleSettings = {
       "An object with the variables of the host, for a role. They are never evaluated as templates. In a circuit, it defaults to `host.vars`. Set it to `{}` if they should neither be stored with the step nor run the role again.",
   }),
   triggers: stepTriggers,
+  migration_scope: migrationScope,
   check: bool({
     optional: true,
     enablesInspection: true,

@@ -8,6 +8,7 @@ import {
   checkRegexp,
   ignoreSecretChanges,
   maskedResult,
+  migrationScope,
   number,
   omittedResultPattern,
   stepTriggers,
@@ -48,6 +49,7 @@ export const commandStepSettings = {
   ignore_secret_changes: ignoreSecretChanges,
   triggers: stepTriggers,
   loop_lock: loopLock,
+  migration_scope: migrationScope,
   creates: string({
     optional: true,
     runCondition: "done",

@@ -3,6 +3,7 @@
 import {
   actionTriggers,
   defineAction,
+  migrationScope,
   networkRollbackSettings,
   runAgainOnTriggers,
 } from "../../framework/index.ts";
@@ -39,6 +40,7 @@ handler "rebuild" {
     ...writeOnlyStdin(flags, use, rotation),
     ...networkRollbackSettings,
     triggers: actionTriggers,
+    migration_scope: migrationScope,
   },
   validate: checkCommand,
   id: { from: [], format: () => "command" },

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_custom`.
  */
-import { bool, onRemove, string } from "../../framework/index.ts";
+import { bool, migrationScope, onRemove, string } from "../../framework/index.ts";
 import { checkNotEmpty, commandSettings, loopLock, writeOnlyEnvironment } from "../command/settings.ts";
 import { comparisonSettings } from "./comparison.ts";
 import { defaultReadTimeout } from "./read-scripts.ts";
@@ -76,6 +76,7 @@ export const customSettings = {
   ),
   ...scriptSettings,
   loop_lock: loopLock,
+  migration_scope: migrationScope,
   sensitive: bool({
     optional: true,
     hostEffect: false,
