@@ -102,6 +102,7 @@ const results: Readonly<Record<ChangeApplyStatus, ChangeResult>> = {
   failed: "failed",
   ignored: "ignored",
   not_done: "skipped",
+  restored: "restored",
 };
 
 /** Lists the changes of a plan with their results. `outcome` is undefined while the apply is running. */

@@ -18,6 +18,7 @@ export type RunApproval = "prompt" | "auto-approve" | "saved-plan" | "api" | "si
  *
  * - `unchanged`: the change turned out to be unnecessary.
  * - `ignored`: the change failed, but its step sets `ignore_errors`.
+ * - `restored`: the change was made, but its handler has restored the old files after a failure.
  * - `skipped`: the change was not started, because of an earlier failure or an interrupt.
  * - `unknown`: the change had not finished when the record was last saved.
  * - `drifted`, `pending` and `unreachable`: the findings of a drift check, which changes nothing.
@@ -27,6 +28,7 @@ export type ChangeResult =
   | "unchanged"
   | "failed"
   | "ignored"
+  | "restored"
   | "skipped"
   | "unknown"
   | "drifted"

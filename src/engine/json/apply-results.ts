@@ -15,8 +15,9 @@ import { type ChangeEffect, classifyEffect } from "./change-effect.ts";
  * - `done`: the change was applied.
  * - `unneeded`: nothing had to change once all values were known, or a guard prevented the command from running.
  * - `ignored`: the change failed, but its step sets `ignore_errors`.
+ * - `restored`: the change was applied, but its handler has restored the old files after a failure.
  */
-export type ChangeApplyStatus = "done" | "unneeded" | "failed" | "ignored" | "not_done";
+export type ChangeApplyStatus = "done" | "unneeded" | "failed" | "ignored" | "not_done" | "restored";
 
 /** A planned change together with its result in an apply. */
 export interface AppliedChangeResult {
@@ -102,9 +103,12 @@ export class ApplyEventRecorder {
     const partlyDone = new Set(
       outcome.diagnostics.flatMap(({ code, address }) => (code === "failed-after-change" ? address : [])),
     );
+    const restored = new Set(outcome.diagnostics.flatMap(({ restoredSteps = [] }) => restoredSteps));
     const getResult = (change: PlannedChange): AppliedChangeResult => {
       const completion = this.#completions.get(change.address);
       const status = unfinished.get(change.address);
+      if (status === undefined && restored.has(change.address))
+        return { change, status: "restored", effect: classifyEffect(change) };
       if (status === undefined) return toFinishedResult(change, completion);
       if (partlyDone.has(change.address)) return { change, status, effect: classifyEffect(change) };
       return { change, status, effect: isHalfReplaced(change, completion) ? "removed" : "none" };

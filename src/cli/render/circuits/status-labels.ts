@@ -20,6 +20,7 @@ export interface StatusAppearance {
 export const stateAppearances: Readonly<Record<InstanceDisplayStatus, StatusAppearance>> = {
   failed: { mark: "×", label: "failed", color: "red", counts: false },
   ignored: { mark: "i", label: "failure ignored", color: "yellow", counts: false },
+  restored: { mark: "<", label: "restored after a failure", color: "yellow", counts: false },
   not_done: { mark: "…", label: "not applied", color: "magenta", counts: false },
   unread: { mark: "?", label: "not read", color: "magenta", counts: false },
   new: { mark: "+", label: "created", color: "green", counts: true },

@@ -14,6 +14,7 @@ const resultClasses: ReadonlyMap<string, string> = new Map([
   ["succeeded", "green"],
   ["failed", "red"],
   ["ignored", "yellow"],
+  ["restored", "yellow"],
   ["unknown", "yellow"],
   ["drifted", "yellow"],
   ["pending", "cyan"],
