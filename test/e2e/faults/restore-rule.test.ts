@@ -1,7 +1,7 @@
 /** Tests which work keeps a handler from restoring its files (rule C24). The oracle is nginx, with the README's example. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, beforeEach, expect, test, vi } from "vitest";
@@ -85,12 +85,11 @@ systemctl reset-failed nginx; systemctl restart nginx`,
   test.each(engines)("nginx runs with the old file despite a drain, under $name", async ({ options }) => {
     await apply(0, web(gzip(good) + drain + restart()), ...options);
     await sh("rm -f /srv/app/log");
-    const report = ["-format=markdown", "-out=report.md"];
-    const output = await apply(1, web(gzip(typo) + drain + restart()), ...options, ...report);
+    const output = await apply(1, web(gzip(typo) + drain + restart()), ...options, "-format=markdown");
     expect(output).not.toContain("keeps the new files");
     expect(await sh("cat /srv/app/log")).toMatch(/^drain/);
     expect(await readNginx()).toBe(`active\n${good}`);
-    expect(readFileSync(join(directory, "report.md"), "utf8")).toMatch(/gzip.*restored after a failure/);
+    expect(output).toMatch(/gzip.*restored after a failure/);
     const [, id] = (await conn3x(directory, "history", "-no-color")).output.match(/\b([\da-f]{12})\b/)!;
     expect((await conn3x(directory, "history", "show", "-no-color", id!)).output).toMatch(
       /gzip.*update +restored/,
@@ -154,9 +153,7 @@ systemctl reset-failed nginx; systemctl restart nginx`,
   );
 
   test("a new database password keeps only a file that contains it", async () => {
-    await sh(
-      "DEBIAN_FRONTEND=noninteractive apt-get install -y postgresql; systemctl start postgresql",
-    );
+    await sh("DEBIAN_FRONTEND=noninteractive apt-get install -y postgresql; systemctl start postgresql");
     const render = (password: string, content: string) =>
       web(
         `step "role" {\npostgresql_role {\nname = "shop"\npassword = "${password}"\n}\n}\n${gzip(content)}${restart()}`,
