@@ -13,7 +13,7 @@ import {
 } from "./tfplugin6.generated.ts";
 
 type SentDiagnosticListener = (
-  sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason" | "key" | "until">,
+  sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason" | "key" | "until" | "restoredSteps">,
 ) => void;
 
 const sentListeners = new Set<SentDiagnosticListener>();
@@ -35,7 +35,18 @@ export function onDiagnosticSent(listener: SentDiagnosticListener): () => void {
  */
 export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagnostic[] {
   return diagnostics.map(
-    ({ severity, code, summary, detail, withoutValues, shortReason, attribute, key, until }) => {
+    ({
+      severity,
+      code,
+      summary,
+      detail,
+      withoutValues,
+      shortReason,
+      attribute,
+      key,
+      until,
+      restoredSteps,
+    }) => {
       const sent = create(DiagnosticSchema, {
         severity: severity === "error" ? Severity.ERROR : Severity.WARNING,
         summary: escapeCiCommands(summary),
@@ -47,6 +58,7 @@ export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagn
         code,
         ...(key && { key }),
         ...(until && { until }),
+        ...(restoredSteps && { restoredSteps }),
         ...(shortReason && { shortReason: escapeCiCommands(shortReason) }),
       };
       for (const listener of sentListeners)
