@@ -16,7 +16,8 @@ import { isFileContent } from "../../resources/framework/text/file-content.ts";
 import type { BuiltInKindName } from "../../resources/index.ts";
 import { getDriftMode, listIgnoredSettings } from "../../revision/drift-policy.ts";
 import { normalizePath } from "../../values/host-path.ts";
-import { getFields } from "../../values/nested-values.ts";
+import { getFields, getPath, getStringAt, isElements } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, isConfigurable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value-representation.ts";
@@ -95,6 +96,24 @@ export const mayRunMigration = (type: string): boolean => findSafety(type)?.rest
 
 /** Checks whether a resource type has a `password` that a service's files may contain. */
 export const setsDatabasePassword = (type: string): boolean => findSafety(type)?.restore === "password";
+
+/** Returns the `password` in the configuration of such a step. */
+export const getPassword = (config: Value): string | undefined => getStringAt(config, at("password"));
+
+/** Returns the `run` or the `argv` of a command as one line, which is empty for a script and for any other kind. */
+export const getCommandLine = (object: Value): string =>
+  getStringAt(object, at("run")) ?? listStringsAt(object, "argv")?.join(" ") ?? "";
+
+/** Returns the `migration_scope` of an object. Without `circuits`, it covers all circuits. */
+export const getMigrationScope = (object: Value) => ({
+  circuits: listStringsAt(object, "migration_scope", "circuits"),
+  allHosts: getPath(object, at("migration_scope", "all_hosts"))?.data === true,
+});
+
+function listStringsAt(object: Value, ...names: string[]): readonly string[] | undefined {
+  const items = getPath(object, at(...names))?.data ?? null;
+  return isElements(items) ? items.map(({ data }) => String(data)) : undefined;
+}
 
 /** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
 export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access }: ReadOnlySession): boolean {

@@ -9,18 +9,17 @@ import type { Script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { networkOnlySuffix } from "../../resources/framework/network-services.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
-import { getFields, getStringAt } from "../../values/nested-values.ts";
-import { at } from "../../values/path.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
-import { setsDatabasePassword } from "../guards/kind-safeguards.ts";
+import { getPassword, setsDatabasePassword } from "../guards/kind-safeguards.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
+import { getRestoreName, listStores, savesFiles } from "../objects/restorable-step.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { getRestoreName, listStores, savesFiles } from "../restore/restorable-step.ts";
 import type { Migration, RestoringHandler } from "../restore/restore-records.ts";
 import { affectsHandler, isMigration } from "./migration-scope.ts";
 
@@ -94,7 +93,7 @@ function describeMigration({
     });
   }
   if (!setsDatabasePassword(type)) return undefined;
-  const password = getStringAt(config, at("password"));
+  const password = getPassword(config);
   const isNew = progress.changing?.changes.some(({ path }) => getRootName(path) === "password");
   if (password === undefined || !isNew) return undefined;
   return create(({ stepConfigs }) => stepConfigs.some((one) => containsPassword(one, password)));

@@ -13,12 +13,12 @@ import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { lockoutError } from "../guards/login-failure.ts";
+import { getMarkerName, getRestoreName, getStoreName, listStores } from "../objects/restorable-step.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getMarkerName, getRestoreName, getStoreName, listStores } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
   describeStores,

@@ -11,6 +11,7 @@ import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { isMigration } from "../migrations/migration-scope.ts";
 import type { HandlerParts } from "../network/load-with-rollback.ts";
+import { listStores } from "../objects/restorable-step.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { type HandlerChannels, prepareHandlerChannels } from "../operations/spare-channels.ts";
 import { getChangeKey } from "../plan/earlier-changes.ts";
@@ -19,7 +20,6 @@ import { isReverted } from "./finish-handler.ts";
 import { isFirstStart } from "./first-start.ts";
 import { listChangedServices } from "./network-files.ts";
 import { withTimeLimit } from "./recover-service.ts";
-import { listStores } from "./restorable-step.ts";
 import { restoreAfterFailure } from "./restore-on-failure.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {

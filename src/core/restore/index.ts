@@ -3,8 +3,6 @@
  * `createHandlerRestore` wraps a handler's run. See "Restoring files" in docs/dev/architecture.md.
  */
 
-export { abandonHandler, discardOrphanedFiles, finishHandler } from "./finish-handler.ts";
-export { createHandlerRestore, type HandlerRestore, prepareNextHandler } from "./handler-restore.ts";
 export {
   attributeToRestore,
   findRestoredMarker,
@@ -17,7 +15,9 @@ export {
   notifiesRemoteHandler,
   savesFiles,
   savesRemoval,
-} from "./restorable-step.ts";
+} from "../objects/restorable-step.ts";
+export { abandonHandler, discardOrphanedFiles, finishHandler } from "./finish-handler.ts";
+export { createHandlerRestore, type HandlerRestore, prepareNextHandler } from "./handler-restore.ts";
 export { restoreUnfinished } from "./restore-on-failure.ts";
 export type { RestoringHandler } from "./restore-records.ts";
 export { hasMigrationRecord, isRestoreRequested, recordHandler } from "./restoring-handlers.ts";

@@ -17,11 +17,6 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
-import { performOperations } from "../operations/perform-operations.ts";
-import type { ApplyRequest } from "../provider.ts";
-import { findSession, type ProviderContext } from "../provider-context.ts";
-import { withWriteOnly } from "../stored/write-only-settings.ts";
-import { plainObject } from "../terraform-value-conversion.ts";
 import {
   getMarkerName,
   getReleaseMarkerName,
@@ -29,7 +24,12 @@ import {
   getStoreName,
   isOfSameCircuit,
   listRestoringHandlers,
-} from "./restorable-step.ts";
+} from "../objects/restorable-step.ts";
+import { performOperations } from "../operations/perform-operations.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
+import { withWriteOnly } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import type { HandlerRequest, RestoringHandler } from "./restore-records.ts";
 
 /**

@@ -4,10 +4,10 @@ import { kinds } from "../../resources/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
+import { getStoreName } from "../objects/restorable-step.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getStoreName } from "./restorable-step.ts";
 import { RestoreRecords, type RestoringHandler } from "./restore-records.ts";
 import { encodeRemovedEdit, listReturnedEdits, removeReturnedEdits } from "./returned-edits.ts";
 

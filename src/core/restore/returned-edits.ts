@@ -13,6 +13,13 @@ import { at } from "../../values/path.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
+import {
+  getRestoreName,
+  getStoreName,
+  listStores,
+  ownsFiles,
+  savesFiles,
+} from "../objects/restorable-step.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import {
@@ -21,7 +28,6 @@ import {
   encodePrivateField,
   privateToJson,
 } from "../stored/private-data.ts";
-import { getRestoreName, getStoreName, listStores, ownsFiles, savesFiles } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { listGroup, queryReturned } from "./restoring-handlers.ts";
 

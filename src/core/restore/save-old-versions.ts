@@ -30,14 +30,6 @@ import {
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { areInPlace, getLaterEdits } from "../later-edits/conceal-edits.ts";
 import { toEditStep } from "../later-edits/edit-step.ts";
-import { getOwnerRevision } from "../ownership/host-owners.ts";
-import type { StepScope } from "../ownership/step-scope.ts";
-import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
-import type { FactReader } from "../read/fact-reader.ts";
-import { decodePrivate } from "../stored/private-data.ts";
-import { plainObject } from "../terraform-value-conversion.ts";
-import { holdNetworkFiles, recordServices } from "./network-files.ts";
-import { recordFinishedStep } from "./record-finished-step.ts";
 import {
   findRestoredMarker,
   getMarkerName,
@@ -47,7 +39,15 @@ import {
   listStores,
   ownsFiles,
   savesFiles,
-} from "./restorable-step.ts";
+} from "../objects/restorable-step.ts";
+import { getOwnerRevision } from "../ownership/host-owners.ts";
+import type { StepScope } from "../ownership/step-scope.ts";
+import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
+import type { FactReader } from "../read/fact-reader.ts";
+import { decodePrivate } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { holdNetworkFiles, recordServices } from "./network-files.ts";
+import { recordFinishedStep } from "./record-finished-step.ts";
 import { listGroup, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
 import { encodeRemovedEdit } from "./returned-edits.ts";
 import { deleteReturnedFiles } from "./returned-files.ts";

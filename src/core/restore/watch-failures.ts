@@ -9,9 +9,9 @@ import type { Route } from "../../values/host-identifiers.ts";
 import { isNull } from "../../values/value.ts";
 import { failureResponse } from "../apply/apply-response.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
+import { listStores } from "../objects/restorable-step.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
-import { listStores } from "./restorable-step.ts";
 import { restoreUnfinished } from "./restore-on-failure.ts";
 
 type Apply = (request: ApplyRequest) => Promise<ApplyResponse>;
