@@ -26,8 +26,8 @@ it("compiles the WordPress example without the code that its calls do not use", 
     .join("");
   expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
     {
-      "lines": 2309,
-      "tryCalls": 17,
+      "lines": 2319,
+      "tryCalls": 19,
     }
   `);
 });
@@ -39,8 +39,8 @@ it("compiles the production example without the settings that its hosts do not h
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
-      "rootLines": 688,
-      "tryCalls": 54,
+      "rootLines": 700,
+      "tryCalls": 60,
     }
   `);
   expect(root).not.toMatch(/bastion|conn3x_when/);
@@ -59,9 +59,9 @@ describe.each(names)("the compiled circuit %s", (name) => {
 
   it("has at most three times the lines of its source, plus 60 and what it passes on for its caller", async () => {
     const { source, compiled } = await compile();
-    // Each step passes on the drift mode and the sensitive values of its caller. Private copies omit them if they are unused.
+    // Each step passes on the drift mode, the sensitive values and the migration scope of its caller. Private copies omit them if they are unused.
     const rest = compiled.replace(
-      /^( *)(?:dynamic "drift" \{|# \S+:\d+\nvariable "conn3x_drift" \{|sensitive_values = (?:try\(|\{))\n[\s\S]*?^\1[})]\n\n?/gm,
+      /^( *)(?:dynamic "drift" \{|# \S+:\d+\nvariable "conn3x_drift" \{|sensitive_values = (?:try\(|\{))\n[\s\S]*?^\1[})]\n\n?|^ *migration_scope += try\(.*\n/gm,
       "",
     );
     expect(countLines(rest)).toBeLessThanOrEqual(3 * countLines(source) + 60);

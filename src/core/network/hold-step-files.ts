@@ -24,7 +24,7 @@ import { buildSnapshot } from "../guards/snapshot.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { mustSaveFiles } from "../restore/index.ts";
+import { savesFiles } from "../restore/index.ts";
 import { findClosedLogin } from "./check-services.ts";
 import { buildHoldStart, dropHold, formatHeldPaths, getHostHolds, renewHold } from "./file-holds.ts";
 import type { FileHold } from "./host-holds.ts";
@@ -52,7 +52,7 @@ export async function holdStepFiles<T>(
   const holds = getHostHolds(context, session);
   if (action === "apply") holds.newAddress ??= settings.newAddress;
   for (const path of paths) holds.paths.add(path);
-  if (mustSaveFiles(step, instance)) return modify();
+  if (savesFiles(step.kind, instance)) return modify();
 
   const save = () => saveFiles(step, paths, settings.seconds);
   // A protected step already has the lock.

@@ -20,6 +20,8 @@ export interface CallerFeatures {
   readonly notifiesCaller: boolean;
   /** A handler outside the module restores the module's files (rule C24). */
   readonly isRestoredByCaller: boolean;
+  /** The module's commands affect other handlers than those on their host (rule C24). */
+  readonly hasMigrationScope: boolean;
   /** The caller notifies a handler that the module exposes. */
   readonly isNotified: boolean;
 }
@@ -35,6 +37,10 @@ export const readCallerFeatures = (calls: readonly ModuleCall[]): CallerFeatures
   hasDriftMode: calls.some(({ inputs }) => inputs.has(driftVariable) && !isUnset(inputs.get(driftVariable))),
   notifiesCaller: calls.some((call) => !isKeyword(findCallAttribute(call, "notifies"), false)),
   isRestoredByCaller: calls.some((call) => !isKeyword(findCallAttribute(call, "restored_by"), null)),
+  hasMigrationScope: calls.some((call) => {
+    const scope = findCallAttribute(call, "migration_scope");
+    return scope !== undefined && !isKeyword(scope, null);
+  }),
   isNotified: calls.some(({ inputs }) => inputs.has(notifyVariable)),
 });
 

@@ -170,6 +170,8 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     if (!features.hasCondition && refersToVariable(first, whenVariable)) return toConstant(second);
     if (!features.hasDriftMode && refersToVariable(first, driftVariable)) return toConstant(second);
     if (!features.isNotified && refersToVariable(first, notifyVariable)) return toConstant(second);
+    if (!features.hasMigrationScope && refersToVariable(first, callVariable, "migration_scope"))
+      return toConstant(second);
     // The first argument of the guard from `buildForEachFallback` either fails or is true.
     return first.kind === "binary" &&
       first.operator === ">=" &&
