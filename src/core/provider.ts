@@ -372,7 +372,7 @@ export interface ApplyResponse {
   readonly copies?: readonly FileCopy[];
   /** Whether a failed step may have finished or must be resumed. It returns no new object, and its journal entry must stay. */
   readonly mayBeComplete?: true;
-  /** Whether a step has failed before it could change anything, for example in `validate`. */
+  /** Whether a step has failed before it could change anything, as in `validate`, or a late deletion has changed nothing. */
   readonly isHostUntouched?: boolean;
 }
 

@@ -20,6 +20,8 @@ export interface StepIdentity {
    * two.
    */
   readonly sharesStepName?: true;
+  /** Set for a handler that all hosts of its circuit share. Its `host` is the target of its `run_on`. */
+  readonly isShared?: true;
 }
 
 /**

@@ -79,7 +79,7 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
   }
   for (const [host, { renewed, started, deferred }] of memory.restarts)
     context.restarts.hosts.set(host, {
-      renewed: new Map(renewed),
+      renewed: new Map(isOutdated ? [] : renewed),
       deferred: new Set(deferred),
       // The time of a verification comes from the clock of another process.
       started: new Map([...started].map(([service, { verifiedAt: _, ...start }]) => [service, start])),

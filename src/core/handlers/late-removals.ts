@@ -109,7 +109,8 @@ async function applyAndRecord(
   const { type, prior, planned } = request;
   const { replaced } = getRecords(walk);
   const object = isNull(planned) ? prior : planned;
-  if (getMaintenancePhase(object) !== undefined) return apply(request);
+  // The embedded engine schedules the second run of a shared handler itself.
+  if (getMaintenancePhase(object) !== undefined || request.instance?.isShared) return apply(request);
   const action = identifyAction({ name: type, schema: kinds.get(type)!.schema }, object);
   const stored = listTriggers(prior);
   if (isNull(planned)) replaced.set(action, [...(replaced.get(action) ?? []), ...stored]);
@@ -162,7 +163,8 @@ async function deleteAndNotify(
   const changes = writes.changeCount(host);
   for (const handler of handlers) handler.deletions++;
   let response = await apply(request);
-  for (const handler of handlers) handler.isNotified ||= writes.changeCount(host) !== changes;
+  const isHostUntouched = writes.changeCount(host) === changes;
+  for (const handler of handlers) handler.isNotified ||= !isHostUntouched;
   const pending: AppliedHandler[] = [];
   for (const handler of handlers) {
     handler.deletions--;
@@ -175,5 +177,5 @@ async function deleteAndNotify(
     if (hasErrors(diagnostics)) return { ...failureResponse(request, diagnostics[0]!), diagnostics };
     response = prependDiagnostics(diagnostics, response);
   }
-  return response;
+  return { ...response, isHostUntouched };
 }

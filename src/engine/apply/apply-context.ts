@@ -65,6 +65,8 @@ export interface ApplyOptions {
 export interface ApplyContext extends ApplyOptions {
   /** The `ApplyRequest.joinRun` of each instance, by address. Only the task of a shared run has it. */
   readonly joinRun?: ReadonlyMap<string, ApplyRequest["joinRun"]>;
+  /** Whether the handler is stored as pending after its run. Only the task of a shared handler has it (rule C28). */
+  readonly staysPending?: true | undefined;
   readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
   readonly failureTracker: FailureTracker;
@@ -82,7 +84,10 @@ export interface ApplyContext extends ApplyOptions {
   readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
   /** Maps each completed create-before-destroy replacement to the deposed key of its old object. */
   readonly deposedKeys: Map<PlannedInstance, string>;
-  /** The old and new revisions of the steps whose changes have performed no operation (rule C15). */
+  /**
+   * The old and new revisions of the steps whose changes have performed no operation (rule C15), and an entry for each
+   * such deletion of a deposed object (rule C28).
+   */
   readonly idleRevisions: Set<unknown>;
   /** The planned resource instances, grouped by the rollout batch that their host belongs to. */
   readonly batches: ReadonlyMap<string, readonly PlannedInstance[]>;

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { type ApplyRequest, type ApplyResponse, isUndeclaredSecret, runsOnce } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate, performedNoOperation } from "../../revision/forecast.ts";
+import { markAsPending } from "../../revision/handlers/markers.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
@@ -247,7 +248,8 @@ function storeResponse(
     const begun = store.begun.resources.get(resource)?.instances.get(key);
     // A newly enabled step continues as an interrupted create.
     if (isUnfinished && begun && isSkipped(response.state)) return;
-    storeInstance(context, instance, response, plan.marks, hasFailed && !updates);
+    const state = context.staysPending ? markAsPending(response.state) : response.state;
+    storeInstance(context, instance, { ...response, state }, plan.marks, hasFailed && !updates);
     if (!(isUnfinished && updates && begun)) return;
     // Storing the prior object has ended the record of the object with a new ID that the update may have created.
     const { module, type, name } = splitResourceAddress(resource);

@@ -53,8 +53,12 @@ export interface SharedHandlerTask {
   readonly batch: number;
   /** The notifying steps that change in this batch. */
   readonly steps: readonly PlannedInstance[];
-  /** The notifying steps that change in any batch. It is set only in the handler's last task. */
+  /** The notifying steps that change in any batch. It is set only in the last batch of the first and second runs. */
   readonly allSteps?: readonly PlannedInstance[];
+  /** Set in the last batch if the handler must stay pending until a second run (rule C28). */
+  readonly staysPending?: true;
+  /** Set if the task follows the deletion of the deposed objects of `steps`. */
+  readonly isSecondRun?: true;
 }
 
 export type ApplyTaskGroup = TaskGroup<ApplyTask>;

@@ -24,7 +24,7 @@ import {
   type InstanceSchedulingGroup,
 } from "./instance-scheduling-groups.ts";
 
-interface DeposedGroup extends ApplyTaskGroup {
+export interface DeposedGroup extends ApplyTaskGroup {
   /** Whether the next batch of a rollout waits for the group. */
   readonly isInBatch?: boolean;
 }

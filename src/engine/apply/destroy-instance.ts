@@ -25,6 +25,7 @@ import {
 } from "./apply-context.ts";
 import { isDeletedLate, listDependents } from "./apply-task.ts";
 import { storeAsPending } from "./handler-invalidation.ts";
+import { getIdleDeletionEntry } from "./has-changed-host.ts";
 import { runNewBeforeAction } from "./run-new-before-action.ts";
 import { recordIdleRevisions } from "./untriggered-handler.ts";
 
@@ -42,7 +43,10 @@ export async function destroyInstance(context: ApplyContext, instance: PlannedIn
 export async function destroyDeposed(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   const deposed = instance.deposed ?? context.deposedKeys.get(instance);
   // Nothing was deposed, because creating the replacement failed or was skipped. That has already been reported.
-  if (deposed === undefined) return;
+  if (deposed === undefined) {
+    context.idleRevisions.add(getIdleDeletionEntry(instance));
+    return;
+  }
   if (skipIfBlocked(context, instance, listDependents(instance.resource, context.loaded))) return;
   await destroyObject(context, instance, deposed);
 }
@@ -98,6 +102,7 @@ export async function destroyObject(
   }
   reportAll(context, locateDiagnostics(instance, problems));
   if (decision.action === "delete") recordIdleRevisions(context, instance, response);
+  if (response.isHostUntouched) context.idleRevisions.add(getIdleDeletionEntry(instance));
   const kept = isCertainlyKept(decision) || response.kept === true || isForgotten;
   emitEnd("apply_complete", {
     kept,
@@ -152,4 +157,5 @@ const createForgetResponse = ({ type }: PlannedInstance): ApplyResponse => ({
   state: nullValue(type.objectType),
   private: new Uint8Array(),
   diagnostics: [],
+  isHostUntouched: true,
 });

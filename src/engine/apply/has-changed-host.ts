@@ -16,3 +16,12 @@ export function hasChangedHost({ values, idleRevisions }: ApplyContext, step: Pl
   const wasSkipped = getPath(object, at("applied"))?.data === false;
   return !wasSkipped && typeof after === "string" && after !== before && !idleRevisions.has(after);
 }
+
+/** Returns the entry of `idleRevisions` which records that the deletion of a deposed object has changed nothing. */
+export const getIdleDeletionEntry = (step: PlannedInstance): string => `deposed ${getStoredRevision(step)}`;
+
+/** Checks whether the deletion of a deposed object has changed its host. Call it only after the deletion's turn. */
+export const hasDeletedDeposedObject = (
+  { failureTracker, idleRevisions }: ApplyContext,
+  step: PlannedInstance,
+): boolean => !failureTracker.isFailedOrSkipped(step) && !idleRevisions.has(getIdleDeletionEntry(step));

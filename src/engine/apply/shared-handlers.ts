@@ -2,11 +2,13 @@
  * @module Applies shared handlers, which have one instance for all hosts that notify them (rule C6).
  *
  * In a rollout, such a handler runs in every host batch that makes a change. Its triggers are known only after the
- * last notifying step, so the earlier runs are not recorded, and the handler stays pending until the last one.
+ * last notifying step, so the earlier runs are not recorded, and the handler stays pending until the last one. If
+ * deposed objects are deleted afterwards, it stays pending until its second run (rule C28).
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
+import { unmarkDeep } from "../../values/marks.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
@@ -15,7 +17,7 @@ import { createProgressReporter, now } from "../event.ts";
 import { getSeenRevisions, getStoredRevision } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { listSharedHandlerOrigins } from "../plan/shared-handler-origins.ts";
+import { createRelevanceCheck } from "../plan/shared-handler-origins.ts";
 import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import {
   type ApplyContext,
@@ -24,18 +26,21 @@ import {
   locateDiagnostics,
   reportAll,
   skipIfBlocked,
+  storeInstance,
 } from "./apply-context.ts";
 import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
 import type { SharedHandlerTask, TaskGraphInput } from "./apply-task.ts";
 import { wasOnboarded } from "./confirm-onboarding.ts";
-import { hasChangedHost } from "./has-changed-host.ts";
+import { hasChangedHost, hasDeletedDeposedObject } from "./has-changed-host.ts";
+import { listLateDeletions } from "./second-run-tasks.ts";
 
 /** Returns the tasks of a shared handler's instance, one for each host batch in which it may have to run. */
 export function listSharedHandlerTasks(
   instance: PlannedInstance,
-  { deletes, others }: Pick<TaskGraphInput, "deletes" | "others">,
+  work: TaskGraphInput,
   fleet: HostRolloutSchedule | undefined,
 ): readonly SharedHandlerTask[] {
+  const { deletes, others } = work;
   const seen = getSeenRevisions(instance);
   const { notifiers } = instance.loaded!;
   const allSteps = [
@@ -48,15 +53,17 @@ export function listSharedHandlerTasks(
   const getBatch = ({ subject: { host = "" } }: PlannedInstance): number => fleet?.batchOf.get(host) ?? 0;
   const batches = [...new Set([0, ...allSteps.map(getBatch)])].sort((a, b) => a - b);
   // The coordinator of a sharded run has no bindings. It needs only the batches, which do not depend on the origins.
-  const origins = new Set<unknown>(listSharedHandlerOrigins(instance.self.each?.value));
-  const isRelevant = ({ subject, decision }: PlannedInstance): boolean =>
-    decision.action === "delete" || origins.has(subject.host);
+  const isRelevant = createRelevanceCheck(instance);
+  const lastBatchFields = {
+    allSteps: allSteps.filter(isRelevant),
+    ...(listLateDeletions(instance, work).length > 0 && { staysPending: true as const }),
+  };
   return batches.map((batch) => ({
     taskType: "shared_handler",
     instance,
     batch,
     steps: allSteps.filter((step) => getBatch(step) === batch && isRelevant(step)),
-    ...(batch === batches.at(-1) && { allSteps: allSteps.filter(isRelevant) }),
+    ...(batch === batches.at(-1) && lastBatchFields),
   }));
 }
 
@@ -71,11 +78,12 @@ export async function applySharedHandler(context: ApplyContext, task: SharedHand
   if (failureTracker.isFailedOrSkipped(instance)) return;
   if (context.hasChangedHost !== undefined) return applyInProcedure(context, task, context.hasChangedHost);
   const isComplete = allSteps?.every((step) => !failureTracker.isFailedOrSkipped(step)) === true;
-  if (isComplete) await applyInstance(context, instance);
+  if (task.isSecondRun) await runAgain(context, task, isComplete);
+  else if (isComplete) await applyInstance({ ...context, staysPending: task.staysPending }, instance);
   else if (isNotified(context, task)) await runWithoutRecording(context, instance);
   if (failureTracker.isFailedOrSkipped(instance)) {
     failureTracker.stop(subject.circuit!, `${subject.address} did not complete`);
-  } else if (allSteps !== undefined && !isComplete) {
+  } else if (allSteps !== undefined && !isComplete && !task.isSecondRun) {
     // The failure tracker is not informed, so that the other hosts continue.
     counter.recordSkip(instance);
     events({
@@ -85,6 +93,28 @@ export async function applySharedHandler(context: ApplyContext, task: SharedHand
       at: now(),
     });
   }
+}
+
+/**
+ * Runs a shared handler after the deposed objects of a batch have been deleted.
+ *
+ * @param isComplete whether all steps and deletions of all batches have succeeded, so that the handler is no longer pending
+ */
+async function runAgain(
+  context: ApplyContext,
+  { instance, steps }: SharedHandlerTask,
+  isComplete: boolean,
+): Promise<void> {
+  if (steps.some((step) => hasDeletedDeposedObject(context, step)))
+    await runWithoutRecording(context, instance);
+  if (!isComplete || context.failureTracker.isFailedOrSkipped(instance)) return;
+  const { resource, key } = instance;
+  const { value: object, paths } = unmarkDeep(context.values.instance(resource, key)!);
+  const evaluated = evaluateHandler(context, instance);
+  if (evaluated === undefined) return;
+  const state = setPath(object, at("triggers"), () => getPath(evaluated.config, at("triggers"))!);
+  const { private: data } = context.store.state.get(resource, key)!;
+  storeInstance(context, instance, { state, private: data, diagnostics: [] }, paths, false);
 }
 
 /** Runs a shared handler of a procedure. It is never pending, so only the changes of the current batch count. */
@@ -113,19 +143,10 @@ function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHan
 
 /** Runs a handler's action and verification by creating an instance that is never saved. */
 async function runWithoutRecording(context: ApplyContext, instance: PlannedInstance): Promise<void> {
-  const { provider, scopes } = context;
+  const { provider } = context;
   const { loaded, type, subject } = instance;
   if (skipIfBlocked(context, instance, loaded!.allPredecessors)) return;
-  const self = resolveCurrentSelf(context, instance);
-  const evaluated = evaluateInstanceConfig(
-    { loaded: loaded!, self, refreshed: undefined },
-    scopes,
-    [],
-    (found) => {
-      if (hasErrors(found)) failInstance(context, instance, found);
-      return !hasErrors(found);
-    },
-  );
+  const evaluated = evaluateHandler(context, instance);
   if (evaluated === undefined || getPath(evaluated.config, at("when"))?.data === false) return;
   const { marks } = evaluated;
   const config = withoutUnknownTriggers(evaluated.config);
@@ -157,6 +178,23 @@ async function runWithoutRecording(context: ApplyContext, instance: PlannedInsta
   emitEnd(hasErrors(problems) ? "apply_errored" : "apply_complete");
   if (hasErrors(problems)) failInstance(context, instance, problems);
   else reportAll(context, locateDiagnostics(instance, problems));
+}
+
+/** Evaluates the settings of a handler, and fails the handler if they are invalid. */
+function evaluateHandler(
+  context: ApplyContext,
+  instance: PlannedInstance,
+): ReturnType<typeof evaluateInstanceConfig> {
+  const self = resolveCurrentSelf(context, instance);
+  return evaluateInstanceConfig(
+    { loaded: instance.loaded!, self, refreshed: undefined },
+    context.scopes,
+    [],
+    (found) => {
+      if (hasErrors(found)) failInstance(context, instance, found);
+      return !hasErrors(found);
+    },
+  );
 }
 
 /** Replaces the two settings of a handler that depend on the steps of later batches. */

@@ -34,6 +34,7 @@ import {
   type InstanceSchedulingGroup,
   listPartitions,
 } from "./instance-scheduling-groups.ts";
+import { buildSecondRunGroups } from "./second-run-tasks.ts";
 import { listSharedHandlerTasks } from "./shared-handlers.ts";
 import { createStepSequenceTasks, findStepSequences } from "./step-sequences/find-step-sequences.ts";
 
@@ -43,11 +44,12 @@ export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
     listBatchStart(getCircuitFleet(work, circuit), batch),
   );
   const deposedGroups = buildDeposedGroups(work);
-  const inBatches = [...deleteGroups, ...applyGroups, ...deposedGroups.filter((one) => one.isInBatch)];
+  const lateGroups = [...deposedGroups, ...buildSecondRunGroups(applyGroups, deposedGroups, work)];
+  const inBatches = [...deleteGroups, ...applyGroups, ...lateGroups.filter((one) => one.isInBatch)];
   return [
     ...buildGateGroups(inBatches, work),
     ...withCircuitBarriers(inBatches, work),
-    ...deposedGroups.filter((one) => !one.isInBatch),
+    ...lateGroups.filter((one) => !one.isInBatch),
   ];
 }
 

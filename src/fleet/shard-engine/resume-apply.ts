@@ -104,7 +104,8 @@ export function resumeApply(
   options.provider.resumeApply?.(
     checkpoint.memory,
     [...visiting, ...applied],
-    journal.list("operations").length > 0,
+    // The steps that notify a shared handler change its target without this provider's knowledge.
+    journal.list("operations").length > 0 || shard.foreignSteps.length > 0,
     listRemoved(context, position, journal),
   );
   return context;

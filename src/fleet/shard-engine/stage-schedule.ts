@@ -59,10 +59,8 @@ export function getStageKey(
 export const getTaskPhase = ({ taskType }: InstanceTask): ChangePhase =>
   taskType === "destroy" || taskType === "destroy_deposed" ? taskType : "apply";
 
-export const getTaskStageKey = (schedule: Pick<StageSchedule, "hostSchedules">, task: InstanceTask): string =>
-  getStageKey(
-    schedule,
-    task.instance,
-    getTaskPhase(task),
-    task.taskType === "shared_handler" ? task.batch : undefined,
-  );
+export function getTaskStageKey(schedule: Pick<StageSchedule, "hostSchedules">, task: InstanceTask): string {
+  if (task.taskType !== "shared_handler") return getStageKey(schedule, task.instance, getTaskPhase(task));
+  const key = getStageKey(schedule, task.instance, "apply", task.batch);
+  return task.isSecondRun ? `repeat ${key}` : key;
+}

@@ -162,9 +162,9 @@ function injectFaults({ hosts }: MemoryHosts, { faults }: Round): void {
  */
 function takeChanges({ done, hosts }: MemoryHosts, { policy, used }: Story) {
   // The test kind takes no lock, so several hosts may write the shared object before one of them finds it.
-  const lines = withoutSecondRuns(done.splice(0)).filter(
-    (line, i, all) => !/ (put|drop) pool\b/.test(line) || all.indexOf(line) === i,
-  );
+  const lines = done
+    .splice(0)
+    .filter((line, i, all) => !/ (put|drop) pool\b/.test(line) || all.indexOf(line) === i);
   const getStep = (line: string) => line.split(" ").slice(1, 3).join(" ").replace(/-\w+$/, "");
   const steps: string[][] = [];
   const hasNeighbours = used.some((name) => name in neighbours);
@@ -181,15 +181,6 @@ function takeChanges({ done, hosts }: MemoryHosts, { policy, used }: Story) {
     [...hosts].map(([name, host]) => [name, Object.fromEntries(host.things)]),
   );
   return { changes: lines.toSorted(), order: steps.map((step) => step.sort()), circuits, things };
-}
-
-/** A shared handler does not run again after a late deletion in another shard, as `docs/reference/workers.md` states. */
-function withoutSecondRuns(lines: readonly string[]): readonly string[] {
-  let followsDeletion = false;
-  return lines.filter((line) => {
-    if (/^lb (put|drop) b\w-/.test(line)) followsDeletion = line.startsWith("lb drop");
-    return !followsDeletion || line !== "lb service unit4";
-  });
 }
 
 /** With `-limit`, the totals omit the removed hosts and steps of unopened shards, as `docs/reference/workers.md` states. */

@@ -96,3 +96,19 @@ test("drains the hosts for a maintenance block that is added together with a cha
   expect(plan!.changes.some(({ decision }) => decision.runsAhead)).toBe(true);
   expect([outcome!.failed, outcome!.notDone]).toEqual([[], []]);
 });
+
+test.each([
+  ["", ""],
+  ["batch = 2", ""],
+  ["batch = 2", 'order = "host"'],
+])("repeats a shared handler after late deletions, also if they fail (%s, %s)", async (rollout, policy) => {
+  const rounds: Round[] = [
+    healthy("b"),
+    { ...healthy("c"), faults: [{ machine: "lb", fault: "drop" }] },
+    healthy("c"),
+    { ...healthy("b"), faults: [{ machine: "w3", fault: "put first" }] },
+    healthy("b"),
+  ];
+  const results = await compareRuns({ ...plain, used: ["replacedNotifier"], rollout, policy, rounds });
+  expect(results.at(-1)!.plan!.changes.filter(({ decision }) => decision.action !== "none")).toEqual([]);
+});

@@ -154,6 +154,35 @@ test("never repeats a change silently, loses no handler and converges after a ki
   expect([...results].sort()).toEqual(["finished", "reported"]);
 });
 
+test("runs a shared handler after the last late deletion after a kill at any write", {
+  timeout: 600_000,
+}, async () => {
+  const load = (v: string) => {
+    const { directory, write } = memoryProject([]);
+    write(`circuit "web" {\nhosts = { h0 = "h0", h1 = "h1" }
+step "backend" {\nnotify = [handler.refresh]
+thing {\nname = "${v}"\ncontent = "x"\n}\nlifecycle {\ncreate_before_destroy = true\n}\n}
+handler "refresh" {\nrun_on = "lb"\nservice {\nname = "unit0"\naction = "restart"\n}\n}\n}
+circuit "balancer" {\nhosts = { lb = "lb" }\nstep "base" {\nthing {\nname = "base"\ncontent = "x"\n}\n}\n}\n`);
+    return loadConfiguration(directory, { kinds: memoryKinds });
+  };
+  const [before, after] = [await load("old"), await load("new")];
+  const stride = 3;
+  for (let n = testSeed % stride; ; n += stride) {
+    const [data, fleet] = [createMemoryData(), memoryHosts(["h0", "h1", "lb"])];
+    const common = { createProvider: fleet.provider, layout: [["h0", "lb"], ["h1"]], data };
+    await runSharded({ ...common, configuration: before });
+    const { wrap, counter } = killAtWrite(data, n, () => true);
+    await runSharded({ ...common, configuration: after, wrap });
+    const { outcome } = await runSharded({ ...common, configuration: after });
+    const title = `killed at write ${n}`;
+    expect(outcome, title).toMatchObject({ failed: [], notDone: [] });
+    expect(fleet.done, title).toEqual(expect.arrayContaining(["h0 drop old", "h1 drop old"]));
+    expect(fleet.done.at(-1), title).toBe("lb service unit0");
+    if (counter.writes <= n) break;
+  }
+});
+
 test("reports incomplete results if no worker continues an interrupted stage", async () => {
   const [data, fleet] = [createMemoryData(), memoryHosts(hosts)];
   const wrap: ShardedTestRun["wrap"] = (activities, createWorker) => ({

@@ -1,13 +1,14 @@
 /** @module Tests that a handler follows a postponed removal (rule C28) in a run whose stages have separate providers. */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/index.ts";
 import { createProvider } from "../../../src/core/index.ts";
 import { memoryProject } from "../../../src/engine/testing/memory-project.ts";
+import { rootShardId } from "../../../src/fleet/shard.ts";
 import { createMemoryData } from "../../../src/fleet/testing/memory-storage.ts";
-import { runSharded } from "../../../src/fleet/testing/sharded-run.ts";
+import { runSharded, type ShardedTestRun } from "../../../src/fleet/testing/sharded-run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
@@ -42,4 +43,71 @@ test("the last run of a handler follows the deletion of the old file", async () 
   };
   expect(await apply("one")).toEqual(["one\n", "one\n"]);
   expect(await apply("two")).toEqual(["two\n", "two\n"]);
+});
+
+/** Sets up two hosts in separate shards, whose step notifies a shared handler that logs the files of both. */
+function setUpSharedHandler(rollout = "") {
+  const [{ directory, write }, data] = [memoryProject([]), createMemoryData()];
+  return async (version: string, setting = "", wrap?: ShardedTestRun["wrap"]) => {
+    write(`circuit "web" {
+  hosts = { a = "m1", b = "m2" }
+  ssh { transport = "local" }
+  ${rollout}
+  step "site" {
+    file {
+      path    = "${directory}/sites/\${host.name}-${version}"
+      content = "x"
+    }
+    ${setting}
+    lifecycle { create_before_destroy = true }
+    notify = [handler.load]
+  }
+  handler "load" {
+    run_on = "a"
+    command { run = "cd ${directory}; echo $(ls sites) >>log" }
+  }
+}
+`);
+    const log = join(directory, "log");
+    writeFileSync(log, "");
+    await runSharded({
+      configuration: await loadConfiguration(directory, { kinds }),
+      createProvider: () => createProvider({ sessions: createSessionPool() }),
+      createSessions: createSessionPool,
+      layout: [["a"], ["b"]],
+      data,
+      ...(wrap && { wrap }),
+    });
+    return readFileSync(log, "utf8").split("\n").slice(0, -1);
+  };
+}
+
+test("runs a shared handler again after the deletions of each batch", async () => {
+  const apply = setUpSharedHandler("rollout { batch = 1 }");
+  await apply("1");
+  expect(await apply("2")).toEqual(["a-1 a-2 b-1", "a-2 b-1", "a-2 b-1 b-2", "a-2 b-2"]);
+  expect(await apply("2")).toEqual([]);
+});
+
+test("does not repeat a shared handler if the old files are kept", async () => {
+  const apply = setUpSharedHandler();
+  await apply("1", 'on_remove = "keep"');
+  expect(await apply("2", 'on_remove = "keep"')).toEqual(["a-1 a-2 b-1 b-2"]);
+  expect(await apply("2", 'on_remove = "keep"')).toEqual([]);
+});
+
+test("keeps a shared handler pending if the run ends between the deletions and its second run", async () => {
+  const apply = setUpSharedHandler();
+  await apply("1");
+  let rootStages = 0;
+  const wrap: ShardedTestRun["wrap"] = (activities) => ({
+    ...activities,
+    applyStage: async (task) =>
+      task.shard === rootShardId && ++rootStages > 1
+        ? { isFatal: true, failedHosts: [] }
+        : activities.applyStage(task),
+  });
+  expect(await apply("2", "", wrap)).toEqual(["a-1 a-2 b-1 b-2"]);
+  expect(await apply("2")).toEqual(["a-2 b-2"]);
+  expect(await apply("2")).toEqual([]);
 });
