@@ -1,3 +1,4 @@
+import { isBarrierAddress } from "../../compiler/index.ts";
 import { resourceAddress, splitResourceAddress } from "../../values/address.ts";
 import { once } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -103,7 +104,7 @@ function storeRefreshedInstances({ decided, loaded, store, counter }: ApplyConte
       const stored = refreshedToStateInstance(refreshed, loaded);
       // As in OpenTofu, a pending change keeps its old dependencies, which order the deletions after a failed run.
       const dependencies = changing().has(refreshed)
-        ? [...new Set([...stored.dependencies, ...refreshed.stored.dependencies])].sort(compareText)
+        ? mergeDependencies(refreshed.stored.dependencies, stored.dependencies)
         : stored.dependencies;
       store.put(type.name, name, { ...stored, dependencies }, module);
       // If an earlier update was interrupted, keep the instance flagged as partially updated. Only a successful apply
@@ -111,6 +112,12 @@ function storeRefreshedInstances({ decided, loaded, store, counter }: ApplyConte
       if (unsettled) store.beginUpdate(address, key);
     }
   }
+}
+
+/** Adds the new dependencies of a pending change, except for barriers. A missing one shows that the handlers are new (rule C16). */
+function mergeDependencies(old: readonly string[], configured: readonly string[]): readonly string[] {
+  const added = configured.filter((address) => !isBarrierAddress(address));
+  return [...new Set([...old, ...added])].sort(compareText);
 }
 
 /** Evaluates the outputs and saves them. An output that refers to a failed instance keeps its previous value. */

@@ -10,6 +10,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { listBarriers } from "../evaluate/modules/list-barriers.ts";
 import {
   findPendingAfterActions,
   getMaintenanceKey,
@@ -40,8 +41,11 @@ export function findNewBeforeActions(changes: readonly PlannedChange[], loaded: 
   const members = Map.groupBy(changes.filter(isConfiguredMember), getCircuitOnHost);
   const { inService = [], unfinished = [] } = Object.groupBy(
     selectTriggered(undrained, changes, loaded),
-    (action) =>
-      hasFinishedAnApply(members.get(getCircuitOnHost(action)) ?? []) ? "inService" : "unfinished",
+    (action) => {
+      const own = members.get(getCircuitOnHost(action)) ?? [];
+      const isInService = hasFinishedAnApply(own) || own.some((one) => predatesHandlers(one, loaded));
+      return isInService ? "inService" : "unfinished";
+    },
   );
   return { inService, unfinished };
 }
@@ -59,12 +63,27 @@ const getCircuitOnHost = ({ circuit, host }: PlannedChange): string => `${circui
 const isConfiguredMember = (change: PlannedChange): boolean =>
   !isNull(change.after) && change.type !== maintenanceRecordType && getActionPhase(change) === undefined;
 
+const isStored = ({ before, prior }: PlannedChange): boolean => !isNull(before) && !prior?.tainted;
+
 /** Checks whether the state has a handler of the circuit or its last member, which an apply only reaches at its end. */
 function hasFinishedAnApply(members: readonly PlannedChange[]): boolean {
-  const isStored = ({ before, prior }: PlannedChange) => !isNull(before) && !prior?.tainted;
   const isOwnHandler = ({ role, address }: PlannedChange) =>
     role === "handler" && !address.startsWith("module.");
   return [...members.filter(isOwnHandler), ...members.slice(-1)].some(isStored);
+}
+
+/**
+ * Checks whether a step was applied before its circuit had handlers, so that their absence from the state does not
+ * indicate a failure. Only the steps of a circuit with handlers depend on its barrier (rule C23).
+ */
+function predatesHandlers(step: PlannedChange, { resources }: Resources): boolean {
+  const module = resources.get(getResourceAddress(step))?.module;
+  if (module === undefined || step.prior === undefined || !isStored(step)) return false;
+  const [barrier] = listBarriers(module, `${step.type}.${step.name}`);
+  if (barrier === undefined) return false;
+  // Stored dependencies omit the keys of module instances.
+  const getName = (address: string) => address.split(".").at(-1);
+  return !step.prior.dependencies.map(getName).includes(getName(barrier));
 }
 
 /** Returns the actions for which the plan changes a watched object that already exists on their host. */

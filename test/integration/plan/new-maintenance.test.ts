@@ -90,6 +90,26 @@ test("does not drain a host whose first apply has failed", async () => {
   expect((await apply(service(2) + block())).log).toEqual(on("h1", "restart ready"));
 });
 
+const withoutHandler = step("unit", "file", ['path = "ROOT/${host.name}"', 'content = "1"']);
+
+test("drains a host whose circuit gets its first handler together with the block", async () => {
+  const { apply } = setUp();
+  await apply(withoutHandler);
+  const added = step("added", "file", ['path = "ROOT/added"', 'content = "1"']);
+  expect((await apply(service(2) + added + block())).log).toEqual(on("h1", "mute drain restart ready"));
+});
+
+test("drains such a host after the rollout has stopped in an earlier batch", async () => {
+  const { apply } = setUp(["h1", "h2"]);
+  const rollout = "rollout {\nbatch = 1\n}\n";
+  await apply(withoutHandler + rollout);
+  const edited = service(2) + rollout + block();
+  expect((await apply(edited, "drain")).log).toEqual(on("h1", "mute drain"));
+  expect((await apply(edited)).log).toEqual(
+    ["h1", "h2"].flatMap((host) => on(host, "mute drain restart ready")),
+  );
+});
+
 test("fails the plan if the action needs a result of the apply", async () => {
   const { apply, diagnostics } = setUp();
   await apply(service(1));
