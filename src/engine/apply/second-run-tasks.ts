@@ -21,9 +21,11 @@ export function listLateDeletions(
   work: TaskGraphInput,
 ): readonly PlannedInstance[] {
   const seen = getSeenRevisions(handler);
-  const { notifiers } = handler.loaded!;
+  const { notifiers, allPredecessors } = handler.loaded!;
   return listDeposedDeletions(work).filter(
-    (step) => notifiers.includes(step.resource) || seen.has(getStoredRevision(step)),
+    (step) =>
+      notifiers.includes(step.resource) ||
+      (seen.has(getStoredRevision(step)) && allPredecessors.includes(step.resource)),
   );
 }
 

@@ -6,6 +6,7 @@ import { getHostPlacements } from "../../engine/evaluate/hosts/host-zones.ts";
 import type { LoadedConfiguration, ResourceTypeInfo } from "../../engine/evaluate/load-configuration.ts";
 import { ownsInstance, type ShardBoundary } from "../../engine/evaluate/resources/shard-boundary.ts";
 import type { RunCache } from "../../engine/evaluate/run-cache.ts";
+import { getRevision, getSeenRevisions } from "../../engine/plan/idle-revisions.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
 import type { ShardPlanning } from "../../engine/plan/shard-planning.ts";
 import type { InstanceKey } from "../../values/address.ts";
@@ -116,8 +117,12 @@ export class ShardImports implements ShardBoundary {
       "deletions",
       ...[...notifiers].map((one) => `resource ${one}` as const),
     ];
-    return names
-      .flatMap((name) => this.#request(name) ?? [])
+    const changes = names.flatMap((name) => this.#request(name) ?? []);
+    const isComplete = notifiers.values().every((one) => this.#lists.has(`resource ${one}`));
+    const former = isComplete
+      ? listPossibleFormerNotifiers(handlers, changes, loaded).difference(notifiers)
+      : [];
+    return [...changes, ...[...former].flatMap((one) => this.#request(`resource ${one}`) ?? [])]
       .filter(({ decision }) => decision.action !== "none")
       .map((change) => toForeignInstance(change, loaded));
   }
@@ -149,6 +154,24 @@ export class ShardImports implements ShardBoundary {
     );
     return [...new Map(neighbours.map((one) => [one.subject.address, one])).values()];
   }
+}
+
+/**
+ * Returns the resources whose deposed objects a shared handler may have loaded (rule C28). They matter only if its stored
+ * triggers have a revision that none of `changes` accounts for.
+ */
+function listPossibleFormerNotifiers(
+  handlers: readonly PlannedInstance[],
+  changes: readonly SharedChange[],
+  { resources }: LoadedConfiguration,
+): ReadonlySet<string> {
+  const known = new Set<unknown>(changes.map(({ before }) => getRevision(before)?.data));
+  return new Set(
+    handlers
+      .filter((handler) => !getSeenRevisions(handler).isSubsetOf(known))
+      .flatMap((handler) => handler.loaded?.allPredecessors ?? [])
+      .filter((address) => resources.get(address)?.createBeforeDestroy),
+  );
 }
 
 /** Names the imports for the resources that can manage objects on the hosts of other shards. */

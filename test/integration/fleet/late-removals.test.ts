@@ -45,10 +45,12 @@ test("the last run of a handler follows the deletion of the old file", async () 
   expect(await apply("two")).toEqual(["two\n", "two\n"]);
 });
 
+const notify = "notify = [handler.load]";
+
 /** Sets up two hosts in separate shards, whose step notifies a shared handler that logs the files of both. */
 function setUpSharedHandler(rollout = "") {
   const [{ directory, write }, data] = [memoryProject([]), createMemoryData()];
-  return async (version: string, setting = "", wrap?: ShardedTestRun["wrap"]) => {
+  return async (version: string, settings = notify, wrap?: ShardedTestRun["wrap"]) => {
     write(`circuit "web" {
   hosts = { a = "m1", b = "m2" }
   ssh { transport = "local" }
@@ -58,9 +60,12 @@ function setUpSharedHandler(rollout = "") {
       path    = "${directory}/sites/\${host.name}-${version}"
       content = "x"
     }
-    ${setting}
+    ${settings}
     lifecycle { create_before_destroy = true }
-    notify = [handler.load]
+  }
+  step "base" {
+    directory { path = "${directory}/\${host.name}" }
+    ${notify}
   }
   handler "load" {
     run_on = "a"
@@ -89,11 +94,19 @@ test("runs a shared handler again after the deletions of each batch", async () =
   expect(await apply("2")).toEqual([]);
 });
 
+test("runs a shared handler after the deletion for a step that no longer notifies it", async () => {
+  const apply = setUpSharedHandler();
+  await apply("1");
+  expect((await apply("2", "")).at(-1)).toBe("a-2 b-2");
+  expect(await apply("2", "")).toEqual([]);
+});
+
 test("does not repeat a shared handler if the old files are kept", async () => {
   const apply = setUpSharedHandler();
-  await apply("1", 'on_remove = "keep"');
-  expect(await apply("2", 'on_remove = "keep"')).toEqual(["a-1 a-2 b-1 b-2"]);
-  expect(await apply("2", 'on_remove = "keep"')).toEqual([]);
+  const kept = `${notify}\non_remove = "keep"`;
+  await apply("1", kept);
+  expect(await apply("2", kept)).toEqual(["a-1 a-2 b-1 b-2"]);
+  expect(await apply("2", kept)).toEqual([]);
 });
 
 test("keeps a shared handler pending if the run ends between the deletions and its second run", async () => {
@@ -107,7 +120,7 @@ test("keeps a shared handler pending if the run ends between the deletions and i
         ? { isFatal: true, failedHosts: [] }
         : activities.applyStage(task),
   });
-  expect(await apply("2", "", wrap)).toEqual(["a-1 a-2 b-1 b-2"]);
+  expect(await apply("2", notify, wrap)).toEqual(["a-1 a-2 b-1 b-2"]);
   expect(await apply("2")).toEqual(["a-2 b-2"]);
   expect(await apply("2")).toEqual([]);
 });
