@@ -9,6 +9,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { generatedSettings } from "../../revision/generated-settings.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import {
   type CircuitDeclaration,
@@ -31,13 +32,12 @@ import { buildCircuitChanges } from "./notify-triggers.ts";
 
 /** The arguments that the compiler generates for every handler, and therefore does not copy. */
 const generatedArguments = [
+  ...generatedSettings,
   "when",
   "suppressed",
-  "disable_in_place",
   "triggers",
   "ssh",
   "restore_on_failure",
-  "restore_name",
 ];
 
 const isBefore = (step: StepOrModuleCall, call: ModuleCallDeclaration): boolean =>
