@@ -4,6 +4,7 @@
  */
 
 import { settle, unwrapSettled } from "../concurrency.ts";
+import { adoptHold } from "../network/adopt-hold.ts";
 import { takeOverDirectory } from "../ownership/hand-over.ts";
 import type { ApplyResponse, SaveConfirmation, StepBatchListener } from "../provider.ts";
 import { recordLeftVersions, savesFiles } from "../restore/index.ts";
@@ -51,8 +52,13 @@ export function executeSteps(
 ): Promise<void> {
   const first = steps[0]!;
   const locked = steps.map((step) => [step, step.desired, step.listClaims()] as const);
+  const prepareHost = async () => {
+    const strategy = await prepare();
+    await adoptHold(first.context, first.session);
+    return strategy;
+  };
   return withStepLocks(locked, async () => {
-    const prepared = await settle(prepare());
+    const prepared = await settle(prepareHost());
     if (prepared.status === "fulfilled") {
       if (prepared.value === undefined) return;
       return applyStrategy(prepared.value, listener);

@@ -19,6 +19,7 @@ import { controlsNetworkService, leavesHostUnchanged } from "../guards/kind-safe
 import { assertNotFrozen } from "../hosts/frozen-host.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
+import { adoptHold } from "../network/adopt-hold.ts";
 import { confirmAfterStep } from "../network/confirm-after-step.ts";
 import { withHeldAddress } from "../network/file-holds.ts";
 import { loadWithRollback } from "../network/load-with-rollback.ts";
@@ -89,6 +90,7 @@ export async function runAction(
   const host = getRoute(session);
   assertWritesAllowed(context.writes.refusal(host));
   await assertNotFrozen(context, session);
+  await adoptHold(context, session);
   const service = kind.restarts?.(toObjectRequest(kind, settings));
   const change = { context, session, request, progress, action: "apply", changeRecord: undefined } as const;
   const restore = await createHandlerRestore(change, restoring, service);

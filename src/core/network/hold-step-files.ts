@@ -25,6 +25,7 @@ import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { savesFiles } from "../restore/index.ts";
+import { adoptHold } from "./adopt-hold.ts";
 import { findClosedLogin } from "./check-services.ts";
 import { buildHoldStart, dropHold, formatHeldPaths, getHostHolds, renewHold } from "./file-holds.ts";
 import type { FileHold } from "./host-holds.ts";
@@ -86,7 +87,9 @@ const isRuleset = (path: string): boolean =>
 /** Adds files to the host's hold, and starts that if they are the first ones. */
 async function saveFiles(step: Step, paths: readonly string[], seconds: number): Promise<FileHold> {
   const { context, session } = step;
+  await adoptHold(context, session);
   const holds = getHostHolds(context, session);
+  holds.adoption ??= Promise.resolve();
   if (holds.lockout) throw new InstanceFailure(holds.lockout);
   const running = holds.byDirectory.get(stepHoldDirectory);
   const pending = running?.pending ?? {
@@ -97,7 +100,7 @@ async function saveFiles(step: Step, paths: readonly string[], seconds: number):
   const services = findServicesByPath(paths);
   const directory = getSnapshotDirectory(pending, holds.snapshotCount++);
   const start = running ? [] : [buildHoldStart({ pending, services: [] }, restoreSnapshots(pending))];
-  const snapshot = addSnapshot(pending, directory, buildSnapshot({ paths, declared: paths }, directory));
+  const snapshot = addSnapshot(pending, directory, paths, buildSnapshot({ paths, declared: paths }, directory));
   await sendRequest(
     step,
     "save the network or firewall files for a rollback",

@@ -20,6 +20,8 @@ export interface HostHolds {
   readonly byDirectory: Map<string, FileHold>;
   /** The changed files. */
   readonly paths: Set<string>;
+  /** Settles when the run has taken over the hold of a killed run. It is set too once the run has its own hold. */
+  adoption?: Promise<void>;
   snapshotCount: number;
   /** The number of running login tests. They restart the countdowns themselves, and only if they succeed. */
   testCount: number;

@@ -9,6 +9,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { getRoute } from "../../host/login/index.ts";
 import { listChangeRecords, parseChangeRecords } from "../../host/shell/change-records.ts";
 import { type Freeze, parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
+import { stepHoldDirectory } from "../../host/shell/network-hold.ts";
 import { parseRestoreMarkers, type RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { raw, script, tidy } from "../../host/shell/script.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
@@ -49,6 +50,8 @@ export interface MachineRegistry {
   getChangeRecords(session: ReadOnlySession): ChangeRecords;
   /** Returns the markers of saved and restored changes, from the same query. */
   getRestoreMarkers(session: ReadOnlySession): readonly RestoreMarker[];
+  /** Checks whether the same query has found the timer of changed network or firewall files. It starts no query. */
+  hasNetworkHold(session: ReadOnlySession): Promise<boolean>;
   /** The freezes that the latest queries have found. The identity query includes them (rule P8). */
   readonly freezes: ReadonlyMap<ReadOnlySession, Freeze>;
   /** Reads a freeze again, together with other pending queries. If that fails, the earlier result is kept. */
@@ -87,6 +90,7 @@ export interface MachineRegistry {
 const identityScript = tidy(script`{ read -r m </etc/machine-id; read -r b </proc/sys/kernel/random/boot_id
 k=; for n in ed25519 ecdsa rsa; do [ -n "$k" ] || read -r _ k _ <"/etc/ssh/ssh_host_$n""_key.pub"; done; } 2>/dev/null
 n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"; echo "host key $k"
+[ ! -d ${stepHoldDirectory} ] || echo network hold
 ${printFreeze}
 ${listChangeRecords}`);
 
@@ -99,6 +103,7 @@ interface MachineIdentity {
   readonly running: string | undefined;
   readonly changeRecords: ChangeRecords;
   readonly restoreMarkers: readonly RestoreMarker[];
+  readonly hasNetworkHold: boolean;
   readonly freeze: Freeze | undefined;
 }
 
@@ -172,6 +177,7 @@ export function createMachineRegistry(): MachineRegistry {
     hasAliases: () => hasAliases,
     getChangeRecords: (session) => latest.get(session)?.changeRecords ?? noChangeRecords,
     getRestoreMarkers: (session) => latest.get(session)?.restoreMarkers ?? [],
+    hasNetworkHold: async (session) => (await findIdentity(session))?.hasNetworkHold === true,
     freezes,
     async refreshFreeze(session) {
       await new Promise<void>((resolve) => setImmediate(resolve));
@@ -237,6 +243,7 @@ async function queryIdentity(session: ReadOnlySession): Promise<MachineIdentity>
     },
     running: boot && network ? hashMachineId(`${machine} ${hostKey} ${boot} ${network}`) : undefined,
     restoreMarkers: parseRestoreMarkers(output),
+    hasNetworkHold: /^network hold$/m.test(output),
     freeze: parseFreeze(output),
     changeRecords: Map.groupBy(parseChangeRecords(output), (name) => name.split(".")[0]!),
   };

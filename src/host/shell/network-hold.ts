@@ -3,7 +3,8 @@
  * later step may load. The run keeps restarting the countdown, so it ends only if the run is killed or loses the host.
  *
  * The subdirectory `live` has the kernel's state at the last successful login, the loaders in `load.TYPE.NAME`, and a file
- * `unloaded.TYPE` until a step has changed that state. The subdirectory `saved` has the files that no handler keeps.
+ * `unloaded.TYPE` until a step has changed that state. The subdirectory `saved` has the files that no handler keeps,
+ * and `paths` lists them for a run that continues the hold.
  */
 import stateLibrary from "./network-state.sh";
 import { lines, raw, type Script, script } from "./script.ts";
@@ -63,7 +64,7 @@ export function beginHold(pending: PendingChange, restoreFiles: Script): Script 
   return script`rm -rf ${directory}
 ${beginUnconfirmedChange({
   ...pending,
-  change: script`mkdir ${directory}/live || exit
+  change: script`mkdir ${directory}/live && echo ${pending.seconds} >${directory}/seconds || exit
 [ ! -d /run/systemd/system ] || { printf '%s\n' ${content} >${unit} && ln -s ${unit} ${link}; } 2>/dev/null || :`,
   undo: buildUndo(pending, restoreFiles),
   isBusy: script`[ -d ${rollbackDirectory} ]`,
@@ -86,7 +87,7 @@ true >${`unloaded.${type}`}
   );
 
 /** A shell condition that succeeds until steps have loaded all files of a hold. */
-export const hasUnloadedFiles = ({ directory }: PendingChange): Script =>
+export const hasUnloadedFiles = ({ directory }: Pick<PendingChange, "directory">): Script =>
   script`ls ${directory}/live/unloaded.* >/dev/null 2>&1`;
 
 /**
@@ -125,10 +126,12 @@ export const getSnapshotDirectory = ({ directory }: PendingChange, index: number
 export const addSnapshot = (
   pending: PendingChange,
   directory: string,
+  paths: readonly string[],
   { save, restore }: { readonly save: Script; readonly restore: Script },
 ): Script => script`${hasUnloadedFiles(pending)} || rm -rf ${pending.directory}/saved
 mkdir -p ${directory} && (${save}
-) && printf '%s\n' ${restore.text} >${directory}/restore || exit`;
+) && printf '%s\n' ${restore.text} >${directory}/restore || exit
+printf '%s\n' ${paths} >>${pending.directory}/paths`;
 
 /** Returns the script that restores the snapshots, newest first. Files stay if a login has tested them and still works. */
 export const restoreSnapshots = (pending: PendingChange): Script =>
@@ -136,3 +139,36 @@ export const restoreSnapshots = (pending: PendingChange): Script =>
 c3x_failed=0
 for c3x_script in $(ls -r ${pending.directory}/saved/*/restore); do sh "$c3x_script" || c3x_failed=1; done
 exit $c3x_failed`;
+
+/**
+ * The script that restarts the countdown of another run's hold, and describes that hold. A reboot without systemd ends the
+ * timer. The host is then reachable with the new files, so the script only deletes their hold.
+ */
+export const resumeStepHold: Script = script`(
+cd ${stepHoldDirectory} || exit
+grep -qs ${`${stepHoldDirectory}/[t]imer`} /proc/[0-9]*/cmdline || { rm -rf ${stepHoldDirectory}; exit; }
+[ -d pending-* ] && [ ! -e expired ] && true >seen && true >made || exit
+echo pending-* "$(cat seconds)" "$(ls saved | tail -n 1)" "$(${hasUnloadedFiles({ directory: "." })} || echo loaded)"
+cat paths
+) 2>/dev/null`;
+
+interface ResumedHold extends Omit<PendingChange, "directory"> {
+  readonly paths: readonly string[];
+  readonly snapshotCount: number;
+  readonly isLoaded: boolean;
+}
+
+/** Parses the output of {@link resumeStepHold}. Returns undefined if the hold has ended. */
+export function parseResumedHold(output: string): ResumedHold | undefined {
+  const [header, ...paths] = output.split("\n");
+  const [, id, seconds, lastSnapshot, loaded] =
+    /^pending-([\da-f]+) ([1-9]\d{0,5}) (\d{0,6}) (loaded)?$/.exec(header!) ?? [];
+  if (id === undefined) return undefined;
+  return {
+    id,
+    seconds: Number(seconds),
+    paths: paths.filter((path) => path.startsWith("/")),
+    snapshotCount: Number(lastSnapshot) + 1,
+    isLoaded: loaded !== undefined,
+  };
+}

@@ -1,9 +1,9 @@
 /** Loads network and firewall files with steps instead of handlers. */
-import { describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { installPackages } from "../../support/lab/network-managers.ts";
 import { createManagerFixture, narrowerMask, wrongAddress } from "./manager-suite.ts";
-import { afterSshChange, beforeCommand, type Edit, readExample, replace } from "./network-fixture.ts";
+import { afterSshChange, beforeCommand, type Edit, readExample, replace, unchanged } from "./network-fixture.ts";
 
 const reload = "networkctl reload && networkctl reconfigure eth0";
 const rolledBack = "has rolled the change back";
@@ -80,6 +80,31 @@ describeLab("a network file without a handler", () => {
 
   test("is rolled back if the controller is killed after the command", () =>
     expectRecovery(() => killApply(loadWith(wrongAddress, ""), "ip address show host0 | grep -F .99/")));
+
+  describe("after a killed run whose timer is still running", () => {
+    const pauseOnce = "test -e /run/paused || { touch /run/paused; sleep 2; }";
+    const slowTimer = replace("timeout = 8", "timeout = 20");
+    const interrupted = (edit: Edit): Edit =>
+      loadWith(
+        (example) =>
+          `${slowTimer(edit(example))}step "pause" {\ncommand {\nrun = "${pauseOnce}"\nrollback_timeout = 20\n}\n}\n`,
+        "",
+      );
+    afterEach(() => sh("rm -f /run/paused"));
+
+    test("is kept by the next apply", async () => {
+      await killApply(interrupted(narrowerMask), "test -e /run/paused");
+      await expectKept(interrupted(narrowerMask), `UP ${host().address}/26`);
+      expect(await sh("ls /var/lib")).not.toContain("conn3x-network");
+      await apply(0, loadWith(unchanged, 'triggers = { to = "back" }'));
+    });
+
+    test("returns to the last tested version if the next apply loads another wrong one", () =>
+      expectRecovery(async () => {
+        await killApply(interrupted(wrongAddress), "test -e /run/paused");
+        expect(await apply(1, interrupted(setAddress("192.0.2.98")))).toContain(rolledBack);
+      }));
+  });
 
   test("is rolled back if a reboot step loads a wrong address", () =>
     expectRecovery(async () => expect(await apply(1, thenReboot(wrongAddress))).toContain(rolledBack)));
