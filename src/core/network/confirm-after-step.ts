@@ -5,6 +5,7 @@ import { getSettleSeconds, renewChange } from "../../host/shell/network-change.t
 import { stepHoldDirectory } from "../../host/shell/network-hold.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { confirmChange, resetCountdown, rollBackChange } from "../../host/shell/unconfirmed-change.ts";
+import { isLoadCommand } from "../../resources/framework/network-services.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
@@ -19,7 +20,7 @@ import { dropHold, listActiveHolds, renewHold, withHeldAddress } from "./file-ho
 import type { HostHolds } from "./host-holds.ts";
 import { loadWithRollback } from "./load-with-rollback.ts";
 import { checkRepeatable, findNewAddress, getRollbackSettings } from "./network-load.ts";
-import { testHolds } from "./test-holds.ts";
+import { testHolds, waitUntilSettled } from "./test-holds.ts";
 import { pollLogins } from "./watch-change.ts";
 
 /** Returns the holds of the host, or undefined if none is active. */
@@ -30,6 +31,18 @@ function findHolds({ context, session }: HostChange): HostHolds | undefined {
 
 const listTypes = (holds: HostHolds) =>
   listActiveHolds(holds).flatMap(({ services }) => services.map(({ type }) => type));
+
+/** Checks whether the settings of a step or handler name a command that loads the held network files. */
+function loadsNetworkFiles(
+  holds: HostHolds,
+  { run, argv, script: body, action, name }: PlainObject,
+): boolean {
+  const command = [run, argv, body, action, name]
+    .flat()
+    .filter((word) => typeof word === "string")
+    .join(" ");
+  return listActiveHolds(holds).some(({ services }) => services.some((one) => isLoadCommand(one, command)));
+}
 
 /**
  * Runs a step or handler. If the host holds changed files, a new login must succeed afterwards, even after a failure.
@@ -66,10 +79,16 @@ export async function confirmAfterStep<T>(
     const isRolledBack = isTested && result.status === "rejected";
     if (isRolledBack) return unwrapSettled(result);
     const loader = isReboot(request.type) && result.status === "fulfilled" ? "reboot" : "command";
-    if (!isTested && loader === "command") await sleep((getSettleSeconds(listTypes(holds)) - 1) * 1000);
+    const isKnownLoader = loadsNetworkFiles(holds, settings);
+    if (!isTested && loader === "command")
+      holds.settledAt = Date.now() + (getSettleSeconds(listTypes(holds)) - 1) * 1000;
+    // After any other command, the test waits only if the network has begun to change.
+    if (isKnownLoader || newAddress !== undefined) await waitUntilSettled(holds);
     // A handler ends the hold of its own files.
     if (listActiveHolds(holds).length === 0) return unwrapSettled(result);
-    const { output, lockout } = await testHolds(holds, loader, () => context.stopping.aborted, newAddress);
+    const hasLoadedNetwork = isKnownLoader && result.status === "fulfilled";
+    const step = { loader, hasLoadedNetwork, newAddress } as const;
+    const { output, lockout } = await testHolds(holds, step, () => context.stopping.aborted);
     if (lockout) {
       holds.lockout = lockout;
       throw new InstanceFailure(lockout);

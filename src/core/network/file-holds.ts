@@ -17,6 +17,7 @@ export const getHostHolds = ({ fileHolds }: ProviderContext, session: ReadOnlySe
     snapshotCount: 0,
     testCount: 0,
     isLoaded: false,
+    settledAt: 0,
     hasFailedStep: false,
   }));
 

@@ -10,7 +10,7 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { dropHold, formatHeldPaths } from "./file-holds.ts";
 import type { HostHolds } from "./host-holds.ts";
-import { testHolds } from "./test-holds.ts";
+import { testHolds, waitUntilSettled } from "./test-holds.ts";
 
 /**
  * Records that a step has failed on a host with held files, and returns a warning if they will be restored. The next apply
@@ -47,8 +47,9 @@ async function finishHost({ stopping }: ProviderContext, holds: HostHolds): Prom
   const hold = holds.byDirectory.get(stepHoldDirectory);
   if (hold === undefined) return [];
   const isIncomplete = () => holds.hasFailedStep || stopping.aborted;
+  if (!holds.lockout && !holds.isLoaded) await waitUntilSettled(holds);
   // Any step, such as the upgrade of a package, may have loaded the files.
-  const { lockout } = holds.lockout ? holds : await testHolds(holds, "none", isIncomplete);
+  const { lockout } = holds.lockout ? holds : await testHolds(holds, { loader: "none" }, isIncomplete);
   dropHold(holds, hold);
   const writer = getHousekeepingWriter(hold.session);
   if (isIncomplete() || holds.lockout) {

@@ -100,7 +100,12 @@ async function saveFiles(step: Step, paths: readonly string[], seconds: number):
   const services = findServicesByPath(paths);
   const directory = getSnapshotDirectory(pending, holds.snapshotCount++);
   const start = running ? [] : [buildHoldStart({ pending, services: [] }, restoreSnapshots(pending))];
-  const snapshot = addSnapshot(pending, directory, paths, buildSnapshot({ paths, declared: paths }, directory));
+  const snapshot = addSnapshot(
+    pending,
+    directory,
+    paths,
+    buildSnapshot({ paths, declared: paths }, directory),
+  );
   await sendRequest(
     step,
     "save the network or firewall files for a rollback",

@@ -27,6 +27,8 @@ export interface HostHolds {
   testCount: number;
   /** Whether a step has loaded the files that no handler keeps, and a login has succeeded afterwards. */
   isLoaded: boolean;
+  /** The time, as by `Date.now`, by which the network manager has reacted to the last command. */
+  settledAt: number;
   hasFailedStep: boolean;
   /** The `new_address` of a changed file. */
   newAddress?: string | undefined;

@@ -1,11 +1,14 @@
 /** @module Tests through new logins whether a host is still reachable while it holds changed network or firewall files. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renewChange } from "../../host/shell/network-change.ts";
 import {
   acceptLiveState,
+  hasNetworkChanged,
   hasNewAddresses,
   hasUnloadedFiles,
   type Loader,
+  markNetworkLoaded,
   stepHoldDirectory,
 } from "../../host/shell/network-hold.ts";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
@@ -30,14 +33,36 @@ const rejectStaleLogin = ({ pending }: FileHold): Script =>
   exit 1
 fi`;
 
-/** The script always fails, because the session would otherwise wait for its running commands to change the connection. */
-const buildTest = (holds: readonly FileHold[], loader: Loader): Script =>
-  lines([
+/** Returns a script that counts the network files as loaded, unless the login depends on a setting that they no longer have. */
+const acceptLoadedFiles = ({ pending }: FileHold): Script =>
+  script`! ${verifyNetwork} 2>/dev/null || ${markNetworkLoaded(pending)}`;
+
+/** The step that a test follows. */
+export interface TestedStep {
+  readonly loader: Loader;
+  /** Whether a command that is known to load the network files has succeeded. Defaults to false. */
+  readonly hasLoadedNetwork?: boolean;
+  /** The address to which the host should have moved, for the error. */
+  readonly newAddress?: string | undefined;
+}
+
+/**
+ * The script always fails, because the session would otherwise wait for its running commands to change the connection.
+ *
+ * @param isSettled whether the network manager has had the time to finish. Until then, a changed network proves nothing.
+ */
+function buildTest(
+  holds: readonly FileHold[],
+  { loader, hasLoadedNetwork }: TestedStep,
+  isSettled: boolean,
+): Script {
+  const stepHolds = holds.filter(({ pending }) => pending.directory === stepHoldDirectory);
+  return lines([
     ...holds.map(({ pending }) => script`[ -d ${pending.directory} ] || { echo reverted; exit 1; }`),
     ...holds.map(({ pending }) => script`${isPending(pending)} || exit 1`),
-    ...holds
-      .filter(({ pending }) => loader === "command" && pending.directory === stepHoldDirectory)
-      .map(rejectStaleLogin),
+    ...(isSettled ? [] : holds.map(({ pending }) => script`! ${hasNetworkChanged(pending)} || exit 1`)),
+    ...(isSettled && loader === "command" ? stepHolds.map(rejectStaleLogin) : []),
+    ...(hasLoadedNetwork ? stepHolds.map(acceptLoadedFiles) : []),
     ...holds.flatMap(({ pending }) => [
       renewChange(pending),
       acceptLiveState(pending, loader),
@@ -45,6 +70,13 @@ const buildTest = (holds: readonly FileHold[], loader: Loader): Script =>
     ]),
     raw("echo confirmed; exit 1"),
   ]);
+}
+
+/** Waits until the network manager has reacted to the last command. */
+export async function waitUntilSettled({ settledAt }: HostHolds): Promise<void> {
+  // A timer can fire a millisecond early.
+  while (Date.now() < settledAt) await sleep(settledAt - Date.now());
+}
 
 export interface HoldTest {
   /** The lines that a successful test has printed. */
@@ -57,13 +89,11 @@ export interface HoldTest {
  * the kernel's current state the one to return to.
  *
  * @param givesUp checks whether to stop after a failed login
- * @param newAddress the address to which the host should have moved, for the error
  */
 export async function testHolds(
   holds: HostHolds,
-  loader: Loader,
+  step: TestedStep,
   givesUp: () => boolean,
-  newAddress?: string,
 ): Promise<HoldTest> {
   const active = listActiveHolds(holds);
   const { session } = active[0]!;
@@ -74,7 +104,9 @@ export async function testHolds(
   let staleLogin: string | undefined;
   holds.testCount++;
   try {
-    const attempts = pollLogins(session, () => buildTest(listActiveHolds(holds), loader));
+    const attempts = pollLogins(session, () =>
+      buildTest(listActiveHolds(holds), step, Date.now() >= holds.settledAt),
+    );
     for await (const attempt of attempts) {
       if (attempt instanceof Error) refusal = attempt.message;
       else output = attempt?.stdout.toString("utf8").split("\n") ?? [];
@@ -88,7 +120,7 @@ export async function testHolds(
   const types = [...new Set(active.flatMap(({ services }) => services.map(({ type }) => type)))];
   const problem = staleLogin
     ? `${partialLoadProblem}\n  ${staleLogin}`
-    : `no new login succeeded within ${seconds} s after its changed ${types.join(" and ")} files were loaded: ${refusal}\n${adviseAfterLockout(types, newAddress)}`;
+    : `no new login succeeded within ${seconds} s after its changed ${types.join(" and ")} files were loaded: ${refusal}\n${adviseAfterLockout(types, step.newAddress)}`;
   const outcome = describeRollback(output.includes("reverted"), !staleLogin, [...holds.paths]);
   return { output, lockout: lockoutError(`${session.login.host}: ${problem}\n${outcome}`) };
 }

@@ -106,6 +106,14 @@ for c3x_type in $(c3x_list_changed_types); do
 done`,
   );
 
+/** Returns a script that records that the network files of a hold are loaded. Settings such as DNS servers leave no trace in the kernel. */
+export const markNetworkLoaded = ({ directory }: PendingChange): Script =>
+  script`rm -f ${directory}/live/unloaded.network`;
+
+/** A shell condition that succeeds if the kernel's addresses or routes have changed since the last login. */
+export const hasNetworkChanged = (pending: PendingChange): Script =>
+  script`[ -n "$( ${inLiveState(pending, raw("c3x_list_changed_types | grep -x network"))})" ]`;
+
 /** A shell condition that succeeds if an interface has gained a static address or a default route since the last login. */
 export const hasNewAddresses = (pending: PendingChange): Script =>
   script`[ -n "$( ${inLiveState(pending, raw("[ -e entries ] && c3x_list_entries | grep -vxFf entries | grep -wFf all-links"))})" ]`;

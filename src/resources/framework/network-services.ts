@@ -35,6 +35,20 @@ const loaders: Readonly<Record<string, string>> = {
   firewalld: "firewall-cmd --reload",
 };
 
+/** The commands with which users activate the files of each network manager. */
+const loadCommands: Readonly<Record<string, RegExp>> = {
+  networkd: /\bnetworkctl (?:reload|reconfigure)\b|\b(?:restart|reload) systemd-networkd\b/,
+  netplan: /\bnetplan (?:\S+ )?apply\b/,
+  ifupdown: /\b(?:ifup|ifreload)\b|\b(?:restart|reload) networking\b|\bnetworking restart\b/,
+  NetworkManager: /\bnmcli .*\b(?:up|reapply)\b|\brestart NetworkManager\b/,
+  ifcfg: /\b(?:ifup|ifreload)\b|\brestart (?:network|wicked)\b/,
+  dhcpcd: /\bdhcpcd (?:-n|--rebind)\b|\b(?:restart|reload) dhcpcd\b/,
+};
+
+/** Checks whether a command is known to load the files of a network manager. Any other command may do so too. */
+export const isLoadCommand = ({ name }: NetworkService, command: string): boolean =>
+  loadCommands[name]?.test(command) === true;
+
 const getLoader = (name: string): Script => raw(loaders[name] ?? ":");
 
 const network = (name: SensitiveAreaName, units: string[], check?: Script): NetworkService => ({

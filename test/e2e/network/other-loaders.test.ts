@@ -3,7 +3,14 @@ import { afterEach, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { installPackages } from "../../support/lab/network-managers.ts";
 import { createManagerFixture, narrowerMask, wrongAddress } from "./manager-suite.ts";
-import { afterSshChange, beforeCommand, type Edit, readExample, replace, unchanged } from "./network-fixture.ts";
+import {
+  afterSshChange,
+  beforeCommand,
+  type Edit,
+  readExample,
+  replace,
+  unchanged,
+} from "./network-fixture.ts";
 
 const reload = "networkctl reload && networkctl reconfigure eth0";
 const rolledBack = "has rolled the change back";
@@ -77,6 +84,20 @@ describeLab("a network file without a handler", () => {
       loadWith((example) => example, 'triggers = { to = "back" }'),
     );
   });
+
+  test("is kept after a failure if a command has loaded a setting that the kernel does not show", async () => {
+    const withResolver = replace("Gateway=", "DNS=192.0.2.1\n      $&");
+    const output = await apply(1, beforeCommand(loadWith(withResolver, ""), "exit 7"));
+    expect(output).not.toContain("Untested network files");
+    expect(await sh("cat /etc/systemd/network/*")).toContain("DNS=");
+    await apply(0, loadWith(unchanged, 'triggers = { to = "back" }'));
+  });
+
+  test("is rolled back if a program of the user loads a wrong address", () =>
+    expectRecovery(async () => {
+      await sh(`echo '${reload.replace("eth0", "host0")}' >/run/load`);
+      expect(await apply(1, beforeCommand(wrongAddress, "sh /run/load"))).toContain(rolledBack);
+    }));
 
   test("is rolled back if the controller is killed after the command", () =>
     expectRecovery(() => killApply(loadWith(wrongAddress, ""), "ip address show host0 | grep -F .99/")));
