@@ -20,7 +20,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
 import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-settings.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
-import { unrepeatableError } from "../network/network-load.ts";
+import { getRollbackSettings, unrepeatableError } from "../network/network-load.ts";
 import { planNetworkHandler } from "../network/plan-network-handler.ts";
 import { decideStoredRemoval, getRemovalEvidence } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
@@ -36,7 +36,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { warnAboutUnconfirmedChange } from "./abandoned-change.ts";
 import { findGuardedChange, type GuardedStep } from "./find-guarded-change.ts";
 import { accessWarning, invalidContentError, listFindings } from "./guard-diagnostics.ts";
-import { hasOwnPrediction } from "./kind-safeguards.ts";
+import { hasOwnPrediction, isRestorableObject } from "./kind-safeguards.ts";
 import { canLoseHost } from "./pending-change.ts";
 import { rehearseChange } from "./rehearse-change.ts";
 
@@ -186,6 +186,8 @@ async function checkOnHost(
   for (const store of stores) context.restores.getHandler(session, store).loadsNetwork = true;
   // The handler's rollback covers every doubt about such a file, but the handler may be removed together with its step.
   const isConfirmed = stores.length > 0 && !isRemoval;
+  const hasTimer = isNetwork && getRollbackSettings(session, object) !== undefined;
+  const isHeld = hasTimer && isRestorableObject(kind, instance);
   // The operations of a later edit depend on the delivered content, so the edited result cannot be rehearsed.
   const isEditedLater = parseLaterEdits(object.later_edits).some(({ path }) =>
     change.paths.some((guarded) => isWithin(path, guarded)),
@@ -195,7 +197,7 @@ async function checkOnHost(
   if (inspected === undefined) {
     if (isConfirmed) return nothingToReport;
     const text = `This step can change ${change.subject}, and the plan cannot determine the result.`;
-    return { diagnostics: [accessWarning({ type: "unverified", text }, change)] };
+    return { diagnostics: [accessWarning({ type: "unverified", text }, change, false, isHeld)] };
   }
   const all = listFindings(change, inspected);
   const closed = isNetwork ? all.find(({ type }) => type === "lockout") : undefined;
@@ -220,7 +222,7 @@ async function checkOnHost(
   // One lockout usually causes others, such as the loss of sudo for a user who no longer exists.
   const lockout = findings.find(({ type }) => type === "lockout");
   const shown = lockout === undefined ? findings : [lockout];
-  const diagnostics = shown.map((one) => accessWarning(one, change, hidesOutput));
+  const diagnostics = shown.map((one) => accessWarning(one, change, hidesOutput, isHeld));
   if (!needsSshdRestart(inspected)) return { diagnostics };
   return { diagnostics, besides: { text: ["restarts sshd to test a new login"], removes: [] } };
 }

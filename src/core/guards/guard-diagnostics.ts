@@ -28,19 +28,27 @@ export function invalidContentError({ text, output = [] }: GuardFinding, hidesOu
  * Returns the plan's warning for a finding of the type `lockout` or `unverified`.
  *
  * @param hidesOutput whether to omit the finding's text, because it may name a sensitive path or port
+ * @param isHeld whether the host rolls the change back if a step of the run loads it (rule C27)
  */
 export function accessWarning(
   { type, text }: GuardFinding,
   { subject, affectsLogin }: Pick<GuardedChange, "subject" | "affectsLogin">,
   hidesOutput = false,
+  isHeld = false,
 ): Diagnostic {
   const problem = hidesOutput
     ? `This step changes ${subject} in a way that can make the host unreachable. The details are hidden because the configuration contains sensitive values.`
     : text;
-  const detail = affectsLogin
-    ? `${problem} Conn3x tests a new login after the change, and rolls the change back if that login fails.`
-    : `${problem} Make sure that you have console access to the host before the change takes effect.`;
+  const detail = `${problem} ${describeProtection(affectsLogin, isHeld)}`;
   return type === "lockout"
     ? warningDiagnostic("login-access-removed", "Change removes access for the current login", detail)
     : warningDiagnostic("access-not-verified", "Change may make the host unreachable", detail);
+}
+
+function describeProtection(affectsLogin: boolean, isHeld: boolean): string {
+  if (affectsLogin)
+    return "Conn3x tests a new login after the change, and rolls the change back if that login fails.";
+  if (isHeld)
+    return "If a later step of this apply loads the change, Conn3x tests a new login and rolls back if that fails. Otherwise, make sure that you have console access to the host before the change takes effect.";
+  return "Make sure that you have console access to the host before the change takes effect.";
 }

@@ -55,7 +55,8 @@ describeLab("a network file without a handler", () => {
       ));
 
     test("is kept if nothing loads it", async () => {
-      await expectKept(narrowerMask, "/26", runner);
+      const output = await expectKept(narrowerMask, "/26", runner);
+      expect(output).toContain("If a later step of this apply loads the change, Conn3x tests a new login");
       await expectNoLateRollback();
     });
 
