@@ -4,14 +4,17 @@ import { describe, expect, test } from "vitest";
 import {
   actions,
   change,
+  circuit,
   command,
   inRoot,
   logged,
+  perRelease,
   selectRunners,
   shop,
   takeLog,
   useProjects,
   web1,
+  withKeyFile,
 } from "./shop.ts";
 
 const createProject = useProjects();
@@ -140,5 +143,20 @@ describe.each(selectRunners("driven", "plain"))("$title", { timeout: 600_000 }, 
     expect(takeLog()).toEqual([]);
     expect(await logOf(shop())).toEqual(web1("healthy", "ready"));
     expect(await logOf(shop({ release: 2 }))).toEqual(web1(...change));
+  });
+
+  test("refuses them with a key file too, but accepts a new circuit beside a change", async () => {
+    const { logOf, configure, run } = createProject(runner);
+    await logOf(withKeyFile(shop({ maintenance: null })));
+    await configure(withKeyFile(shop({ release: 2 })));
+    expect(await run(1, "apply", "-auto-approve")).toContain("Cannot take hosts out of service");
+    expect(takeLog()).toEqual([]);
+    const blog = circuit(
+      "blog",
+      ["web1"],
+      `depends_on = [circuit.shop]\n${perRelease("blog", 1)}\nmaintenance "balancer" {\n${actions()}\n}`,
+    );
+    const log = await logOf(withKeyFile(shop({ release: 2, maintenance: null }) + blog));
+    expect(log).toEqual(web1("build", "restart", "blog", "healthy", "ready"));
   });
 });

@@ -79,6 +79,12 @@ export const shop = ({
   ${more}`,
   );
 
+/** Logs in with a key file instead of the password. Without a secret or a rollout, a login does not name its host. */
+export function withKeyFile(text: string): string {
+  writeFileSync(inRoot("key"), server.privateKey, { mode: 0o600 });
+  return text.replaceAll('password          = "secret"', `private_key_file = "${inRoot("key")}"`);
+}
+
 export const change = ["mute", "drain", "build", "restart", "healthy", "ready"];
 export const on = (host: string, names: readonly string[]) => names.map((name) => `${host} ${name}`);
 export const web1 = (...names: readonly string[]) => on("web1", names);
