@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { getRoute } from "../../host/login/index.ts";
 import { getSettleSeconds, renewChange } from "../../host/shell/network-change.ts";
-import { stepHoldDirectory } from "../../host/shell/network-hold.ts";
+import { markNetworkLoading, stepHoldDirectory } from "../../host/shell/network-hold.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { confirmChange, resetCountdown, rollBackChange } from "../../host/shell/unconfirmed-change.ts";
 import { isLoadCommand } from "../../resources/framework/network-services.ts";
@@ -66,6 +66,8 @@ export async function confirmAfterStep<T>(
     return perform();
   }
   await adjustCountdowns(change, holds, settings);
+  const isKnownLoader = loadsNetworkFiles(holds, settings);
+  if (isKnownLoader && !isTested) await announceLoad(holds);
 
   const { session } = listActiveHolds(holds)[0]!;
   const newAddress = isTested
@@ -79,7 +81,6 @@ export async function confirmAfterStep<T>(
     const isRolledBack = isTested && result.status === "rejected";
     if (isRolledBack) return unwrapSettled(result);
     const loader = isReboot(request.type) && result.status === "fulfilled" ? "reboot" : "command";
-    const isKnownLoader = loadsNetworkFiles(holds, settings);
     if (!isTested && loader === "command")
       holds.settledAt = Date.now() + (getSettleSeconds(listTypes(holds)) - 1) * 1000;
     // After any other command, the test waits only if the network has begun to change.
@@ -99,6 +100,17 @@ export async function confirmAfterStep<T>(
   } finally {
     following.abort();
   }
+}
+
+/** Records that the network is about to be loaded. Not every setting that blocks a login shows in the saved state. */
+async function announceLoad(holds: HostHolds): Promise<void> {
+  const active = listActiveHolds(holds).filter(({ services }) =>
+    services.some(({ type }) => type === "network"),
+  );
+  const marks = lines(active.map(({ pending }) => markNetworkLoading(pending)));
+  await getHousekeepingWriter(active[0]!.session).mutate(marks, {
+    purpose: "prepare the rollback of the network",
+  });
 }
 
 /** Accepts the files that no handler keeps without a test. */

@@ -32,6 +32,7 @@ true
 const buildUndo = ({ directory }: PendingChange, restoreFiles: Script): Script => script`${raw(stateLibrary)}
 [ ! -e ${directory}/seen ] || c3x_booted=
 c3x_live=$(mktemp -d) && cp -a ${directory}/live/. "$c3x_live" && cd "$c3x_live" || cd ${directory}/live
+[ ! -e loading ] || echo >checksum.network
 c3x_changed_types=$(c3x_list_changed_types 2>/dev/null)
 (${restoreFiles}
 )
@@ -99,18 +100,23 @@ export type Loader = "command" | "reboot" | "none";
 export const acceptLiveState = (pending: PendingChange, loader: Loader): Script =>
   inLiveState(
     pending,
-    script`${loader === "reboot" ? raw("rm -f unloaded.*") : []}
+    script`rm -f loading
+${loader === "reboot" ? raw("rm -f unloaded.*") : []}
 for c3x_type in $(c3x_list_changed_types); do
   c3x_record_state "$c3x_type"
   ${loader === "command" ? raw('rm -f "unloaded.$c3x_type"') : []}
 done`,
   );
 
+/** Returns a script after which a rollback runs the network's loaders in any case, until a login has succeeded. */
+export const markNetworkLoading = ({ directory }: PendingChange): Script =>
+  script`true >${directory}/live/loading`;
+
 /** Returns a script that records that the network files of a hold are loaded. Settings such as DNS servers leave no trace in the kernel. */
 export const markNetworkLoaded = ({ directory }: PendingChange): Script =>
   script`rm -f ${directory}/live/unloaded.network`;
 
-/** A shell condition that succeeds if the kernel's addresses or routes have changed since the last login. */
+/** A shell condition that succeeds if the kernel's network state has changed since the last login. */
 export const hasNetworkChanged = (pending: PendingChange): Script =>
   script`[ -n "$( ${inLiveState(pending, raw("c3x_list_changed_types | grep -x network"))})" ]`;
 
@@ -155,8 +161,9 @@ exit $c3x_failed`;
 export const resumeStepHold: Script = script`(
 cd ${stepHoldDirectory} || exit
 grep -qs ${`${stepHoldDirectory}/[t]imer`} /proc/[0-9]*/cmdline || { rm -rf ${stepHoldDirectory}; exit; }
-[ -d pending-* ] && [ ! -e expired ] && true >seen && true >made || exit
-echo pending-* "$(cat seconds)" "$(ls saved | tail -n 1)" "$(${hasUnloadedFiles({ directory: "." })} || echo loaded)"
+set -- pending-*
+[ -d "$1" ] && [ ! -e expired ] && true >seen && true >made || exit
+echo "$1" "$(cat seconds)" "$(ls saved | tail -n 1)" "$(${hasUnloadedFiles({ directory: "." })} || echo loaded)"
 cat paths
 ) 2>/dev/null`;
 

@@ -57,10 +57,10 @@ c3x_restore_firewall() {
   for c3x_x in iptables ip6tables; do "$c3x_x-restore" <"$c3x_x"; done
 }
 
-# Prints the addresses and routes, without the parts that change by themselves.
+# Prints the addresses, routes and routing rules, without the parts that change by themselves.
 c3x_print_network() {
   ip -o address show scope global | awk '{ print $2, $4 }'
-  for c3x_x in -4 -6; do ip $c3x_x route show; done | sed '/^fe80/d; s/ expires [0-9]*sec//'
+  for c3x_x in -4 -6; do ip $c3x_x route show; ip $c3x_x rule show; done | sed '/^fe80/d; s/ expires [0-9]*sec//'
 }
 
 # Prints the rules without their counters.

@@ -94,6 +94,13 @@ describeLab("a network file without a handler", () => {
     await apply(0, loadWith(unchanged, 'triggers = { to = "back" }'));
   });
 
+  test("is rolled back if a command loads a rule that changes no address or route", () =>
+    expectRecovery(async () => {
+      const rule = "[RoutingPolicyRule]\nIPProtocol=tcp\nType=blackhole\nPriority=100";
+      const edit = loadWith(replace("Gateway=192.0.2.1", `$&\n${rule}`), "timeout = 10");
+      expect(await apply(1, edit)).toContain(rolledBack);
+    }));
+
   test("is rolled back if a program of the user loads a wrong address", () =>
     expectRecovery(async () => {
       await sh(`echo '${reload.replace("eth0", "host0")}' >/run/load`);
