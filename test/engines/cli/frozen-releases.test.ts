@@ -31,24 +31,32 @@ test.skipIf(ansible === undefined).each(listFrozenReleases())(
   "the state of %s has no change other than its pending handler and the links for the default restore",
   async (release) => {
     const cwd = openRelease(release);
-    const { status, stdout } = await program.run(["plan", "-refresh=false", "-json"], {
+    const options = {
       cwd,
       env: {
         PATH: [dirname(ansible!), process.env.PATH].join(delimiter),
         ANSIBLE_HOME: join(cwd, ".ansible"),
       },
-    });
+    };
+    const { status, stdout } = await program.run(["plan", "-refresh=false", "-json"], options);
     expect(status, stdout).toBe(0);
+    const withMigrationScope = [
+      'conn3x_command.web__command["web1"]',
+      'conn3x_command_action.web__idle["web1"]',
+      'conn3x_command_action.web__shop["web1"]',
+      'conn3x_custom.db__custom["db1"]',
+      ...(release === "968b6da04" ? [] : ['conn3x_ansible.db__ansible["db1"]']),
+    ];
+    const withRestoreName = precedesDefaultRestore(release)
+      ? ['conn3x_file.db__config["db1"]', 'conn3x_service_action.db__restart["db1"]']
+      : [];
     expect(listPlannedChanges(stdout)).toEqual([
       'create conn3x_command_action.web__queue["web1"]',
-      ...(precedesDefaultRestore(release)
-        ? [
-            'update conn3x_command_action.web__idle["web1"]',
-            'update conn3x_file.db__config["db1"]',
-            'update conn3x_service_action.db__restart["db1"]',
-          ]
-        : []),
+      ...[...withMigrationScope, ...withRestoreName].map((address) => `update ${address}`).sort(),
     ]);
+    const count = withMigrationScope.length + withRestoreName.length;
+    const text = await program.run(["plan", "-refresh=false"], options);
+    expect(text.stdout.replace(/\s+/g, " ")).toContain(`${count} to update in the state only`);
   },
 );
 
