@@ -5,8 +5,8 @@
 import { raw, type Script } from "./script.ts";
 
 /**
- * The name of the shell function that a script calls before a slow command to avoid a timeout. It is only available to
- * read-only scripts.
+ * The name of the shell function that a script calls before a slow command to avoid a timeout. A script that changes the
+ * host only restarts its timeout with it, so it calls the function whenever it has made progress.
  */
 export const slowReadFunction = "conn3x_slow";
 

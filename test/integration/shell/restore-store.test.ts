@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import * as store from "../../../src/host/shell/restore/restore-store.ts";
-import { lines, type Script } from "../../../src/host/shell/script.ts";
+import { lines, raw, type Script } from "../../../src/host/shell/script.ts";
+import { slowReadFunction } from "../../../src/host/shell/slow-command-signal.ts";
 
 const isInstalled = (name: string) => spawnSync("sh", ["-c", `command -v ${name}`]).status === 0;
 const isRoot = process.getuid!() === 0;
@@ -92,6 +93,31 @@ describe.each(["dash", "bash", "busybox"].filter(isInstalled))("with %s", (shell
     }
     run(store.discardStore(stores));
     expect(fs.readdirSync(`${root}/lib`)).toEqual([]);
+  });
+
+  test("restores files from a store on another file system", ({ skip, onTestFinished }) => {
+    skip(!fs.existsSync("/dev/shm"), "there is no /dev/shm");
+    const other = fs.mkdtempSync("/dev/shm/restore-");
+    onTestFinished(() => fs.rmSync(other, { recursive: true }));
+    fs.rmdirSync(`${root}/lib`);
+    fs.symlinkSync(other, `${root}/lib`);
+    write("d/one", "old");
+    change("d/one", "new");
+    expect(restore()).toEqual(["restored d/one"]);
+    expect([read("d/one"), fs.readdirSync(at("d"))]).toEqual(["old", ["one"]]);
+  });
+
+  test("reports its progress after each directory, so that a large tree does not time out", () => {
+    const names = ["a/1", "a/2", "b/1", "c/1"];
+    const withSignal = (body: Script) => lines([raw(`${slowReadFunction}() { echo progress; }`), body]);
+    const countSignals = (body: Script) => run(withSignal(body)).filter((line) => line === "progress").length;
+    for (const name of names) write(name, "old");
+    expect(countSignals(save(names))).toBe(3);
+    for (const name of names) write(name, "new");
+    run(finish());
+    // A restore saves the new versions first.
+    expect(countSignals(store.restoreFiles(stores, undefined))).toBe(6);
+    expect(names.map(read)).toEqual(names.map(() => "old"));
   });
 
   test("restores the oldest version or a later hot-fix, and leaves someone else's change alone", () => {

@@ -253,10 +253,14 @@ describe("a long-running request", () => {
 describe("the timeout of a single query", () => {
   const limited = async <T>(work: (testSession: Session) => Promise<T>): Promise<T> => {
     const real = setTimeout;
+    const shortDelays = new Map([
+      [30_000, 400],
+      [120_000, 1500],
+    ]);
     const shortened = vi
       .spyOn(globalThis, "setTimeout")
       .mockImplementation(((done: () => void, delay?: number) =>
-        real(done, delay === 30_000 ? 400 : delay)) as typeof setTimeout);
+        real(done, shortDelays.get(delay!) ?? delay)) as typeof setTimeout);
     const own = createSessionPool();
     try {
       return await work(own.session(resolveLogin(host.login)));
@@ -295,6 +299,19 @@ describe("the timeout of a single query", () => {
       ),
     );
     expect(text(answer)).toEqual([0, "a\0bc", "e\n"]);
+  });
+
+  it("restarts the timeout of a change whenever it reports progress", async () => {
+    const progress = Array.from({ length: 8 }, () => lines([raw("sleep 0.3"), reportSlowRead]));
+    await limited(async (testSession) => {
+      expect(text(await testSession.mutate(lines([...progress, raw("echo done")])))).toEqual([
+        0,
+        "done\n",
+        "",
+      ]);
+      const stalled = testSession.mutate(lines([reportSlowRead, raw("sleep 5")]));
+      await expect(stalled).rejects.toThrow("took longer than 120 s");
+    });
   });
 
   it("does not abort a large response on a slow network", async () => {

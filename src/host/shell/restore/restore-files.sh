@@ -70,10 +70,10 @@ c3x_write_old_versions() {
   for c3x_x in $(c3x_select '(changed|removed|new|undone) saved\.([^ ]*).*' '\2'); do
     mv -f "$c3x_store/saved.$c3x_x" "$c3x_store/restored.$c3x_x" || return
   done
-  c3x_files=$c3x_files$c3x_nl$(
+  { c3x_files=$c3x_files$c3x_nl$(
     c3x_select '(changed|removed) [^ ]* [^ ]* ([^=]*)[^/]*' '\1,\2' | c3x_for_each_directory c3x_restore_directory_files
     c3x_delete_selected new
-  )
+  ); } 8>&1
   c3x_select '(restored|returned|deleted|moved|failed) /' '\1 /'
   c3x_select 'foreign [^/]*' 'foreign '
   c3x_select '(changed|removed) [^ ]* (secret|private) .*' private
@@ -107,29 +107,45 @@ c3x_print_result() {
 # c3x_restore_directory_files STATUS,KEY DIRECTORY ./NAME...
 # Replaces files atomically with their copies, and prints the result for each. Always succeeds.
 c3x_restore_directory_files() {
-  c3x_key=${1#*,} c3x_target=$2 c3x_names=
+  c3x_key=${1#*,} c3x_target=$2
   case $1 in removed,*) c3x_success=returned ;; *) c3x_success=restored ;; esac
   shift 2
   case $c3x_key in *:*) c3x_source=$c3x_store/${c3x_key%:*}/${c3x_key#*:} ;; *) c3x_source=$c3x_store/$c3x_key ;; esac
+  c3x_find_copies failed "$@"
+  [ -z "$c3x_names" ] || c3x_with_lines "$c3x_names" c3x_replace_files
+  case $? in 0) return ;; 3) c3x_failure=moved ;; *) c3x_failure=failed ;; esac
+  c3x_with_lines "$c3x_names" c3x_find_copies "$c3x_success"
+  c3x_with_lines "$c3x_names" c3x_print_result "$c3x_failure" "$c3x_target"
+}
+
+# c3x_find_copies RESULT ./NAME...
+# Sets $c3x_names to the names that have a copy in $c3x_source, and prints RESULT for the others.
+c3x_find_copies() {
+  c3x_missing=$1 c3x_names=
+  shift
   for c3x_name; do
     # An entry of version 0.2 is the copy itself.
     case $c3x_key in *:*) c3x_x=$c3x_source/$c3x_name ;; *) c3x_x=$c3x_source ;; esac
     if [ -f "$c3x_x" ] || [ -L "$c3x_x" ]; then c3x_names=$c3x_names$c3x_name$c3x_nl
-    else c3x_print_result failed "$c3x_target" "$c3x_name"; fi
+    else c3x_print_result "$c3x_missing" "$c3x_target" "$c3x_name"; fi
   done
-  [ -z "$c3x_names" ] || c3x_with_lines "$c3x_names" c3x_replace_files
-  case $? in
-    0) ;;
-    3) c3x_with_lines "$c3x_names" c3x_print_result moved "$c3x_target" ;;
-    *) c3x_with_lines "$c3x_names" c3x_print_result failed "$c3x_target" ;;
-  esac
 }
 
 # c3x_replace_files ./NAME...
-# Stages the copies from $c3x_source in $c3x_target, renames them, and prints the results. If it fails, it has renamed none.
-# The status is 3 if the directory has been replaced.
+# Renames the copies from $c3x_source into $c3x_target, and prints the results. The status is 3 if the directory has been replaced.
 c3x_replace_files() (
-  c3x_restore_ancestors "$c3x_source" "$c3x_target" && c3x_enter_restore_stage "$c3x_source" "$c3x_target/${1#./}" || exit
+  c3x_enter_same_directory "$1" ||
+    { c3x_restore_ancestors "$c3x_source" && c3x_enter_saved_parent "$c3x_source" "$c3x_target/${1#./}"; } || exit
+  # Unlike mv, Perl never copies, so it leaves the copies that are on another file system.
+  case $c3x_key in *:*) perl -e '$from = shift; rename "$from/$_", $_ for @ARGV' -- "$c3x_source" "$@" 2>/dev/null ;; esac
+  c3x_find_copies "$c3x_success" "$@"
+  [ -z "$c3x_names" ] || c3x_with_lines "$c3x_names" c3x_stage_files
+)
+
+# c3x_stage_files ./NAME...
+# Replaces files in the working directory with copies of those in $c3x_source, and prints the results.
+c3x_stage_files() (
+  c3x_enter_restore_stage "$c3x_target/${1#./}"
   trap 'rm -f -- "$@"; cd -P .. && rmdir "./$c3x_stage"' EXIT
   case $c3x_key in
     *:*) (exec 6<. && cd "$c3x_source" && exec cp -a -- "$@" /proc/self/fd/6/) ;;
@@ -142,6 +158,15 @@ c3x_replace_files() (
     else c3x_print_result "$c3x_success" "$c3x_target" "$c3x_name"; fi
   done
 )
+
+# c3x_enter_same_directory ./NAME
+# Enters $c3x_target, and succeeds if it is the directory from which $c3x_source was copied. A directory that has kept a
+# user from the files is left to c3x_enter_saved_parent.
+c3x_enter_same_directory() {
+  [ -e "$c3x_source.directories" ] && [ ! -s "$c3x_source.parent" ] || return
+  while read -r c3x_id c3x_x; do c3x_old_id=$c3x_id; done <"$c3x_source.directories"
+  c3x_cd "$c3x_target" "${1#./}" && [ "$(c3x_print_directory)" = "$c3x_old_id" ]
+}
 
 # c3x_delete_selected STATUS
 # Deletes the files in $c3x_files that have a status, and prints the result for each.
@@ -162,17 +187,11 @@ c3x_delete_files() {
 # Compares two identities. If they have a time of birth, a step may have changed the owner.
 c3x_is_same_directory() { case $1 in *:[1-9]*:*) [ "${1%:*}" = "${2%:*}" ] ;; *) [ "$1" = "$2" ] ;; esac; }
 
-# c3x_restore_ancestors COPIES DIRECTORY
-# Creates the missing directories of some copies as they were, and makes c3x_enter_restore_stage accept only the last of
+# c3x_restore_ancestors COPIES
+# Creates the missing directories of some copies as they were, and makes c3x_enter_saved_parent accept only the last of
 # them. The status is 3 if a user may have replaced one. A directory that has kept a user from the files is never created again.
 c3x_restore_ancestors() {
   [ -e "$1.directories" ] && [ ! -s "$1.parent" ] || return 0
-  c3x_x=$(c3x_print_ancestors "$2" 2>/dev/null)
-  if [ "$c3x_x" = "$(cat "$1.directories")" ]; then
-    c3x_x=${c3x_x##*"$c3x_nl"}
-    echo "${c3x_x%% *}" >"$1.parent"
-    return
-  fi
   while read -r c3x_old_id c3x_old_owner c3x_old_mode c3x_directory; do
     c3x_directory=${c3x_directory%/} c3x_created=0
     if c3x_cd "$c3x_directory"; then
@@ -235,7 +254,7 @@ c3x_keep_paths() {
 # Saves and deletes returned files, unless they have changed.
 c3x_repeat_removals() {
   c3x_read_returned_files && c3x_keep_paths "$@" && c3x_save_again '(restored) [a-z]*\.' remove || return
-  c3x_files=$(c3x_delete_selected restored)
+  { c3x_files=$(c3x_delete_selected restored); } 8>&1
   c3x_reload_units && c3x_leave_steps || return
   case $c3x_nl$c3x_files in *"${c3x_nl}failed "*) c3x_select 'failed ' 'Failed to delete ' >&2; return 1 ;; esac
 }

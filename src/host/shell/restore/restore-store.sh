@@ -123,6 +123,7 @@ c3x_print_fingerprints() {
 # c3x_for_each_directory FUNCTION
 # Reads lines of the form [KEY][=FINGERPRINT]PATH, in which KEY has no slash. For adjacent lines with the same key and
 # directory, it calls FUNCTION KEY DIRECTORY ./NAME..., with their fingerprints in $c3x_expected. It stops at a failure.
+# Descriptor 8 must be the request's standard output, on which it reports its progress (see slow-command-signal.ts).
 c3x_for_each_directory() {
   c3x_group="" c3x_names="" c3x_expected="" c3x_count=0
   while IFS= read -r c3x_line; do
@@ -144,6 +145,7 @@ c3x_call_for_group() {
   [ "$c3x_count" -gt 0 ] || return 0
   set -- "$1" "${c3x_group%%/*}"
   c3x_with_lines "$c3x_names" "$1" "$2" "${c3x_group#"$2"}" </dev/null || return
+  ! command -v conn3x_slow >/dev/null || conn3x_slow >&8
   c3x_names="" c3x_expected="" c3x_count=0
 }
 
@@ -188,7 +190,7 @@ c3x_end_save() {
   c3x_copies=0 c3x_cp_version=
   if [ "$c3x_total" -le 1 ]; then (c3x_for_each_directory c3x_copy_files) <"$c3x_record.paths"
   else LC_ALL=C sort -u "$c3x_record.paths" | c3x_for_each_directory c3x_copy_files
-  fi && c3x_end_record "$c3x_record.paths" || return
+  fi 8>&1 && c3x_end_record "$c3x_record.paths" || return
   if [ "$c3x_total" -gt 100 ]; then sync -f "$c3x_store" || sync
   else
     # shellcheck disable=SC2086 # Word splitting is intended.

@@ -26,13 +26,13 @@ c3x_copy_entry() {
 
 # c3x_print_directory
 # Prints the identity of the working directory. Its device can change at a reboot, and a new directory can reuse its inode.
-# Not every file system has a time of birth.
-c3x_print_directory() { stat -c %i:%W:%u .; }
+# Not every file system has a time of birth. It replaces the shell, so call it in a subshell.
+c3x_print_directory() { exec stat -c %i:%W:%u .; }
 
 # c3x_save_parent BACKUP
 # Records the identity of the working directory, if it keeps its files from a user who can change the path to it.
 # 81a4 is a world-readable file, so only the directories can keep a user from it.
-c3x_save_parent() { c3x_is_safe_to read 81a4 0 1 0 || c3x_print_directory >"$1.parent"; }
+c3x_save_parent() { c3x_is_safe_to read 81a4 0 1 0 || (c3x_print_directory) >"$1.parent"; }
 
 # c3x_save_entry BACKUP PATH [FOLLOW]
 # Copies the file, link or directory at PATH to BACKUP, which is not created if PATH does not exist. With FOLLOW "y", it
@@ -53,20 +53,25 @@ c3x_save_entry() (
   true >"$1.saved"
 )
 
-# c3x_enter_restore_stage BACKUP PATH [FOLLOW]
-# Creates the private directory $c3x_stage next to PATH and enters it, or exits. A copy is prepared there, because cp would
-# follow a link that another user has put in its place. If a user who can change the path could not reach the file, it
-# returns only to the same directory. The status is 3 if that has been replaced.
-c3x_enter_restore_stage() {
+# c3x_enter_saved_parent BACKUP PATH [FOLLOW]
+# Enters the directory of PATH, or exits. If a user who can change the path could not reach the file, it returns only to
+# the same directory. The status is 3 if that has been replaced.
+c3x_enter_saved_parent() {
   if [ ! -s "$1.parent" ]; then c3x_cd_parent "$2" "${3:-n}" c3x_cd_create || c3x_report_unsafe "$2" || exit
   elif ! c3x_cd_parent "$2" "${3:-n}" || [ "$(c3x_print_directory)" != "$(cat "$1.parent")" ]; then
     c3x_reason='was not restored, because its directory has been replaced'
     c3x_report_unsafe "$2" || exit 3
   fi
+}
+
+# c3x_enter_restore_stage PATH
+# Creates the private directory $c3x_stage in the working directory and enters it, or exits. The copy of PATH is prepared
+# there, because cp would follow a link that another user has put in its place.
+c3x_enter_restore_stage() {
   c3x_stage=.conn3x-restore-$$ c3x_parent=${PWD%/}
   c3x_mkdir 077 "./$c3x_stage" && cd -P "./$c3x_stage" && [ "$PWD" = "$c3x_parent/$c3x_stage" ] || exit
   # A default ACL overrides the umask.
-  { c3x_is_new_directory 077 && chmod 0700 . && c3x_is_empty; } || c3x_report_unsafe "$2" || exit
+  { c3x_is_new_directory 077 && chmod 0700 . && c3x_is_empty; } || c3x_report_unsafe "$1" || exit
 }
 
 # c3x_restore_entry BACKUP PATH [FOLLOW]
@@ -77,7 +82,8 @@ c3x_restore_entry() (
     ! c3x_cd_parent "$2" "${3:-n}" || rm -rf -- "./$c3x_name"
     exit
   fi
-  c3x_enter_restore_stage "$@"
+  c3x_enter_saved_parent "$@"
+  c3x_enter_restore_stage "$2"
   trap 'rm -rf ./entry; cd -P .. && rmdir "./$c3x_stage"' EXIT
   cp -a -- "$1" ./entry || exit
   for c3x_x in ./entry "../$c3x_name"; do [ -L "$c3x_x" ] || [ ! -d "$c3x_x" ] || rm -rf -- "../$c3x_name"; done

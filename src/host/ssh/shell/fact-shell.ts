@@ -167,8 +167,9 @@ export async function openFactShell(
     },
     isSlow() {
       const [first] = waiting.values();
-      if (isSlow || !first?.reads) return;
-      isSlow = true;
+      if (isSlow || first === undefined) return;
+      // A change keeps its timeout, which starts again with each signal.
+      isSlow = first.reads;
       watchFirst();
     },
     completed(id, result) {
