@@ -44,6 +44,16 @@ describe("renderOutcome", () => {
     );
   });
 
+  it("does not count a restored change as an update", () => {
+    const results = [
+      { change: changes[0]!, status: "restored", effect: "updated" },
+      { change: changes[3]!, status: "done", effect: "updated" },
+    ] as const;
+    expect(outcomeSummary(plan(changes), emptyOutcome, { results }).counts).toBe(
+      "1 of 2 hosts changed. 1 updated, 1 restored after a failure.",
+    );
+  });
+
   it("reports that handlers which did not run remain pending", () => {
     const due = "Handlers that did not run remain pending and will run during the next apply.";
     const notDone = (address: string) => ({

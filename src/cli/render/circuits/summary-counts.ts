@@ -14,8 +14,10 @@ import { collectHosts, formatHostCount, nameUnreadHosts } from "../unrefreshed-h
 import { plannedLabel, stateAppearances } from "./status-labels.ts";
 import { describeCoverage } from "./targeting-and-rollout-lines.ts";
 
+type CountedEffect = ChangeEffect | "restored";
+
 /** The change types that are counted separately in the summary line, in display order. */
-const countedEffects: readonly ChangeEffect[] = [
+const countedEffects: readonly CountedEffect[] = [
   "new",
   "taken_over",
   "adopted",
@@ -25,6 +27,7 @@ const countedEffects: readonly ChangeEffect[] = [
   "kept",
   "forgotten",
   "recorded",
+  "restored",
 ];
 
 interface SummaryLineOptions {
@@ -55,21 +58,31 @@ function formatChangeCounts(changes: readonly PlannedChange[]): string {
  */
 export function formatResultCounts(results: readonly AppliedChangeResult[], imported: number): string {
   const unneeded = results.filter(({ status }) => status === "unneeded").length;
-  return formatSummary(results, imported, applyWording, unneeded) || "Nothing was changed.";
+  return (
+    formatSummary(results.map(toLastingEffect), imported, applyWording, unneeded) || "Nothing was changed."
+  );
 }
 
 /** Returns the counts of completed changes, such as `1 created; 1 handler ran`, or an empty string. */
 export const formatCompletedCounts = (results: readonly AppliedChangeResult[]): string =>
-  formatEffectCounts(results, 0, applyWording);
+  formatEffectCounts(results.map(toLastingEffect), 0, applyWording);
 
-type ChangeWithApplyEffect = Pick<AppliedChangeResult, "change" | "effect">;
+interface ChangeWithApplyEffect {
+  readonly change: PlannedChange;
+  readonly effect: CountedEffect;
+}
+
+const toLastingEffect = ({ change, status, effect }: AppliedChangeResult): ChangeWithApplyEffect => ({
+  change,
+  effect: status === "restored" ? status : effect,
+});
 
 /** The wording of the summary line, which differs between a plan ("to import") and an apply ("imported"). */
 interface SummaryWording {
   readonly change: string;
   readonly import: string;
   readonly run: string;
-  readonly label: (effect: ChangeEffect) => string;
+  readonly label: (effect: CountedEffect) => string;
 }
 
 const planWording: SummaryWording = {
@@ -87,7 +100,7 @@ const applyWording: SummaryWording = {
 
 const filterByEffect = (
   all: readonly ChangeWithApplyEffect[],
-  test: (effect: ChangeEffect) => boolean,
+  test: (effect: CountedEffect) => boolean,
 ): readonly PlannedChange[] => all.filter(({ effect }) => test(effect)).map(({ change }) => change);
 
 function formatEffectCounts(
@@ -95,7 +108,7 @@ function formatEffectCounts(
   imported: number,
   wording: SummaryWording,
 ): string {
-  const counts = new Map<ChangeEffect, number>();
+  const counts = new Map<CountedEffect, number>();
   for (const { effect } of all) counts.set(effect, (counts.get(effect) ?? 0) + 1);
   const steps = countedEffects.map((one) => formatNonZeroCount(counts.get(one) ?? 0, wording.label(one)));
   const running = filterByEffect(all, (effect) => effect === "runs");
