@@ -6,6 +6,7 @@ import {
   type Change,
   createAliasSearch,
   createHostChangeCheck,
+  createMigrationCheck,
   createObstacleCheck,
   createRepeatedRunCheck,
   describeDataLoss,
@@ -44,6 +45,7 @@ export function withPlanReview(provider: Provider): Provider {
   let checkWeakening = createWeakeningCheck();
   let checkRepeatedRun: ReturnType<typeof createRepeatedRunCheck> = () => [];
   const checkAlias = createAliasCheck();
+  const checkMigration = createMigrationCheck();
   const checkObstacle = createObstacleCheck();
   let checkHostChange: ReturnType<typeof createHostChangeCheck> = () => [];
   const checkKeptObject = createKeptObjectCheck();
@@ -104,6 +106,7 @@ export function withPlanReview(provider: Provider): Provider {
     ...checkRepeatedRun(change),
     ...checkHostChange(change),
     ...checkAlias(change),
+    ...checkMigration(change),
   ];
   const observed = { ...provider, readResource, planResource, applyResource, configure };
   return withPlanDiagnostics(observed, async (request, response, isApplying) => {

@@ -81,6 +81,7 @@ export { createAliasSearch, hostAliasError, listMachineIds } from "./review/host
 export { createHostChangeCheck } from "./review/host-changes.ts";
 export { createRepeatedRunCheck } from "./review/repeated-runs.ts";
 export { PartialView } from "./review/partial-view.ts";
+export { createMigrationCheck } from "./review/review-migrations.ts";
 export { type PlanReview, reviewPlan } from "./review/review-plan.ts";
 export type { Verdict } from "./review/verdict.ts";
 

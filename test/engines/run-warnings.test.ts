@@ -46,6 +46,36 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     ]);
   });
 
+  test.each([
+    ["./migrate", 1],
+    ["systemctl daemon-reload", 0],
+  ])("states whether a handler keeps its new files after %s", async (run, count) => {
+    const local = 'address = "web", transport = "local"';
+    const handler = (triggers: string) =>
+      resource(
+        "command_action",
+        "load",
+        `run = "true"\nrestore_name = "web"\ntriggers = [${triggers}]`,
+        local,
+      );
+    const workspace = open(engine, { "main.tf": configure(handler('"1"')) });
+    await listEffects(workspace, "apply", "-auto-approve");
+    const text = configure(
+      resource("command", "work", `run = "${run}"`, local),
+      resource(
+        "file",
+        "site",
+        'path = "${abspath(path.root)}/site"\ncontent = "a"\nrestored_by = ["web"]',
+        local,
+      ),
+      handler("conn3x_file.site.revision, conn3x_command.work.revision"),
+    );
+    workspace.write("main.tf", text);
+    const { status, stdout, stderr } = await workspace.run(["plan", "-no-color"]);
+    expect(status, stderr).toBe(0);
+    expect(stdout.match(/Warning: Handler will not restore its files/g) ?? []).toHaveLength(count);
+  });
+
   test("states a handler only if it runs, and names at most three hosts", async () => {
     const handler = (trigger: string, run: string) =>
       configure(
