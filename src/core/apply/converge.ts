@@ -88,7 +88,7 @@ async function convergeOnce(work: DecodedStep, before: ReadResult<unknown>): Pro
     // The command that the step has waited for may have made the change, and has not notified the handlers.
     return hasWaited ? { ...result, idle: undefined } : result;
   }
-  requestCopies(work, { desired, found, operations });
+  await requestCopies(work, { desired, found, operations });
   const { responses, after } = await performAndRead(
     work,
     desired,

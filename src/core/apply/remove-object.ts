@@ -145,7 +145,7 @@ export async function buildRemovalOperations(
       ownership: getRemovalOwnership(scope, { ...request, kept, data: owned, facts: getFacts(found) }),
     });
   });
-  requestCopies(scope, { desired: scope.prior, found, operations: removal });
+  await requestCopies(scope, { desired: scope.prior, found, operations: removal });
   return hasDirectories(data) ? removal.map(withStableWorkKey) : removal;
 }
 

@@ -51,12 +51,14 @@ interface Evidence {
   readonly found: ReadResult<unknown>;
   readonly editedFiles: EditedFileRecords | undefined;
   readonly origins: ContentOrigins;
+  /** Checks whether a failed handler has given a file the content of an earlier apply again (rule C24). */
+  readonly isReverted: (path: string) => boolean;
   /** Returns the claims of the applied object. */
   readonly listClaims: () => readonly Claim[];
 }
 
 export function describeLastWrite(evidence: Evidence): LastWrite {
-  const { kind, applied, found, editedFiles, origins, listClaims } = evidence;
+  const { kind, applied, found, editedFiles, origins, isReverted, listClaims } = evidence;
   const isIntact = once(() => {
     if (found.state !== "present" || hasDrifted(kind, applied, found.facts)) return false;
     return !wouldRewrite(kind, applied, found);
@@ -65,6 +67,7 @@ export function describeLastWrite(evidence: Evidence): LastWrite {
   return {
     isIntact,
     hasDelivered(path) {
+      if (isReverted(path)) return true;
       const { delivered, actual } = findFile(kind, applied, found, path) ?? {};
       if (actual === undefined) return false;
       const own = [delivered, editedFiles?.get(path)?.edited];

@@ -1,5 +1,6 @@
 /** @module Applies the decision about copies to a create, an update or a removal, before its operations run. */
 
+import { getRoute } from "../../host/login/index.ts";
 import type { CopyRequest } from "../../host/shell/copies/copy-request.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -15,6 +16,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { declaresAbsence } from "../guards/kind-safeguards.ts";
 import { findPeer } from "../objects/object-peers.ts";
+import { listRevertedFiles } from "../objects/restorable-step.ts";
 import { listClaimsOnHost } from "../ownership/step-scope.ts";
 import { createdObject, decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -37,7 +39,10 @@ interface DecidedChange {
 }
 
 /** Records in the progress of a step or removal which of its operations must copy a file first. */
-export function requestCopies(change: CopyingChange, { desired, found, operations }: DecidedChange): void {
+export async function requestCopies(
+  change: CopyingChange,
+  { desired, found, operations }: DecidedChange,
+): Promise<void> {
   const { context, kind, request, progress } = change;
   const limits = context.configured.now.copyLimits;
   progress.pendingCopies = undefined;
@@ -46,7 +51,7 @@ export function requestCopies(change: CopyingChange, { desired, found, operation
   const reason = getReason(change);
   const secrets = locateSecrets(change, request);
   if (secrets === "any file" && reason !== "adoption") return;
-  const lastWrite = findLastWrite(change, found);
+  const lastWrite = await findLastWrite(change, found);
   const origins = getContentOrigins(change);
   const copy: CopyRequest = {
     reason,
@@ -75,7 +80,7 @@ function getReason(change: CopyingChange): CopyRequest["reason"] {
   return adopts ? "adoption" : "update";
 }
 
-function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): LastWrite {
+async function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): Promise<LastWrite> {
   const { context, kind, request } = change;
   // A renamed step continues the work of another instance.
   const peer = isNew(change) ? findPeer(context, kind, request.planned) : undefined;
@@ -86,12 +91,15 @@ function findLastWrite(change: CopyingChange, found: ReadResult<unknown>): LastW
   const isOnlyRead = data.imported === true || (ignoresContent(kind, stored) && !createdObject(data));
   if (isOnlyRead) return noWrite;
   const applied = lastApplied(stored, data);
+  const isRevertible = kind.delivery !== undefined && !ignoresContent(kind, stored);
+  const reverted = isRevertible ? await listRevertedFiles(change, stored) : undefined;
   return describeLastWrite({
     kind,
     applied: plainObject(applied),
     found,
     editedFiles: data.editedFiles,
     origins: getContentOrigins(change),
+    isReverted: (path) => reverted?.has(context.names.resolve(getRoute(change.session), path)) === true,
     listClaims: () => listClaimsOnHost(change, applied),
   });
 }

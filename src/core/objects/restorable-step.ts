@@ -1,6 +1,6 @@
 /** @module Determines whether a handler can restore the change of a step, and whether it has done so (rule C24). */
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
-import { printEdited } from "../../host/shell/restore/restore-store.ts";
+import { printRestored, selectLines } from "../../host/shell/restore/restore-store.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { networkOnlySuffix, remoteHandlerName } from "../../resources/framework/network-services.ts";
 import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
@@ -135,8 +135,23 @@ export async function attributeToRestore(
 ): Promise<readonly string[]> {
   const marker = findRestoredMarker(scope, prior);
   if (marker === undefined || lines.length === 0) return lines;
-  const query = printEdited({ stores: listStores(prior) }, marker.step);
-  const { stdout } = await scope.session.query(query, { purpose: "check the restored files" });
-  if (stdout.length > 0) return lines;
+  if (selectLines(await queryRestoredFiles(scope, marker), "edited").length > 0) return lines;
   return lines.map((line) => line.replace(/modified on the host.*/, "restored after its handler failed"));
+}
+
+/**
+ * Returns the files of a step to which a restore has returned the content of an earlier apply, and that have not changed since.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function listRevertedFiles(scope: StepScope, prior: Value): Promise<ReadonlySet<string>> {
+  const marker = findRestoredMarker(scope, prior);
+  // Without a revision, the old versions may be someone else's.
+  if (marker === undefined || marker.from === "none") return new Set();
+  return new Set(selectLines(await queryRestoredFiles(scope, marker), "restored"));
+}
+
+async function queryRestoredFiles({ session }: StepScope, { store, step }: RestoreMarker): Promise<string> {
+  const query = printRestored({ stores: [store] }, step);
+  return (await session.query(query, { purpose: "check the restored files" })).stdout.toString("utf8");
 }

@@ -178,7 +178,7 @@ async function decideMember(
   const fitted = await fitIntoBatch(work, decided.desired, decided.operations, earlier);
   if (fitted === undefined) return undefined;
   if (fitted.operations.length === 0 && found.state !== "present") return undefined;
-  requestCopies(work, decided);
+  await requestCopies(work, decided);
   return { ...step, ...decided, ...fitted, work };
 }
 

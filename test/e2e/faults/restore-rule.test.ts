@@ -111,6 +111,18 @@ systemctl reset-failed nginx; systemctl restart nginx`,
     expect(await readNginx()).toBe(`failed\n${typo}`);
   });
 
+  test("correcting a typo copies the restored file only if someone has edited it", async () => {
+    await apply(0, web(gzip(good) + restart()));
+    await sh("rm -rf /var/lib/conn3x-copies");
+    expect(await apply(1, web(gzip(typo) + restart()))).toContain("0 of 1 host changed. 1 restored after");
+    await apply(0, web(gzip("gzip_comp_level 6;") + restart()));
+    expect(await sh("ls /var/lib")).not.toContain("conn3x-copies");
+    await apply(1, web(gzip(typo) + restart()));
+    await sh(`echo '# hot-fix' >>${path}`);
+    await apply(0, web(gzip(good) + restart()));
+    expect(await sh("cat /var/lib/conn3x-copies/*")).toContain("# hot-fix");
+  });
+
   test("a command that is killed keeps the new file", async () => {
     await apply(1, web(gzip(typo) + command("kill -KILL $$") + restart()));
     expect(await readNginx()).toBe(`active\n${typo}`);

@@ -214,9 +214,9 @@ c3x_reload_units() {
   [ -z "$(c3x_select '((restored|returned|deleted) |undone [^/]*)/etc/systemd/system/' y)" ] || systemctl daemon-reload
 }
 
-# c3x_print_edited STEP
-# Prints a line for each file of a step that has changed since its restore.
-c3x_print_edited() { ! c3x_find_marker "$1" || c3x_list_files "$c3x_marker" | sed -n 's/^edited .*/edited/p'; }
+# c3x_print_restored STEP
+# Prints "restored" and the path of each restored file of a step, or "edited" if the file has changed since.
+c3x_print_restored() { ! c3x_find_marker "$1" || c3x_list_files "$c3x_marker" | sed -En 's#^(restored|edited) [^/]*#\1 #p'; }
 
 # c3x_read_returned_files
 # Sets $c3x_files to the lines of c3x_list_files for the files that exist again after their removal, and $c3x_edits to the

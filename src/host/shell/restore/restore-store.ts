@@ -96,9 +96,9 @@ export const listMarkers: Script = script`${raw(directoriesLibrary)}
 ${printRestoreMarkers} 2>/dev/null
 true`;
 
-/** Returns a script that prints nothing if the restored files of a step are as the restore left them. */
-export const printEdited = (stores: Stores, step: string): Script =>
-  withRestoreFunctions(inStores(stores, script`c3x_print_edited ${step}`));
+/** Returns the script whose output `c3x_print_restored` describes. */
+export const printRestored = (stores: Stores, step: string): Script =>
+  withRestoreFunctions(inStores(stores, script`c3x_print_restored ${step}`));
 
 /** @param isUnconfirmed whether the action runs under the rollback timer. Otherwise, no timer may restore its files. */
 export const markStarted = (stores: Stores, isRestart: boolean, isUnconfirmed = false): Script =>
