@@ -4,28 +4,20 @@
  */
 import directoriesLibrary from "../private-directories.sh";
 import { raw, type Script, script } from "../script.ts";
+import openLibrary from "./open-store.sh";
 
-/** Runs `body` with `$store` set to the path of a handler's directory, which is empty if the user has no parent for it. */
-const withStore = (store: string, body: Script): Script => script`(
+const runSilently = (body: Script): Script => script`(
 ${raw(directoriesLibrary)}
-c3x_find_private_dirs restore
-store=
-for parent in $c3x_private_dirs; do store=$parent/${store}; [ ! -d "$store" ] || break; done
+${raw(openLibrary)}
 ${body}
 ) </dev/null >/dev/null 2>&1 || :`;
 
-const getMarker = (id: string): string => `kept.${id}.none.none`;
+const getMarker = (id: string): Script => script`"$c3x_store"/${`kept.${id}.none.none`}`;
 
 export const writeMigrationRecord = (store: string, id: string): Script =>
-  withStore(
-    store,
-    script`umask 077
-[ -n "$store" ] || store=$(mktemp -d /var/tmp/conn3x-restore.XXXXXX)/${store} || exit
-mkdir -p "$store" && true >"$store"/${getMarker(id)} && sync "$store"`,
-  );
+  runSilently(script`c3x_open_store ${store} y && true >${getMarker(id)} && sync "$c3x_store"`);
 
 export const deleteMigrationRecord = (store: string, id: string): Script =>
-  withStore(
-    store,
-    script`[ -n "$store" ] && rm -f "$store"/${getMarker(id)} && rmdir "$store" "\${store%/*}"`,
+  runSilently(
+    script`c3x_open_store ${store} && rm -f ${getMarker(id)} && rmdir "$c3x_store" "\${c3x_store%/*}"`,
   );

@@ -1,5 +1,5 @@
 # Keeps the old versions of the files that notify a handler, until that handler succeeds (rule C24).
-# Needs private-directories.sh, snapshot.sh and replay-journal.sh.
+# Needs open-store.sh, snapshot.sh and replay-journal.sh.
 #
 # Each handler has a directory with an append-only journal. A save only adds a record, so its cost does not depend on
 # earlier saves. replay-journal.sh describes the records, and derives the status of each file from them.
@@ -27,22 +27,6 @@
 c3x_f_fingerprint='%f %u %g %s %y %n'
 c3x_nl='
 '
-
-# c3x_open_store HANDLER [y]
-# Sets $c3x_store to the directory of a handler. With "y", it creates the directory. Fails if there is none.
-c3x_open_store() {
-  umask 077
-  c3x_find_private_dirs restore
-  c3x_store=
-  # Concurrent steps of a user other than root may each have created a parent directory.
-  for c3x_store in $c3x_private_dirs; do
-    c3x_store=$c3x_store/$1
-    [ ! -d "$c3x_store" ] || return 0
-  done
-  [ -n "${2-}" ] || return
-  [ -n "$c3x_store" ] || c3x_store=$(mktemp -d /var/tmp/conn3x-restore.XXXXXX)/$1 || return
-  mkdir -p "$c3x_store"
-}
 
 # c3x_find_marker STEP
 # Sets $c3x_marker to the path of a step's marker, and $c3x_from to its FROM. Fails if the step has none.

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import directoriesLibrary from "../private-directories.sh";
 import { lines, raw, type Script, script } from "../script.ts";
 import { registerLibrary } from "../shared-script-fragments.ts";
+import openLibrary from "./open-store.sh";
 import replayLibrary from "./replay-journal.sh";
 import restoreLibrary from "./restore-files.sh";
 import { printRestoreMarkers, type RestoreMarker } from "./restore-markers.ts";
@@ -11,7 +12,7 @@ import { snapshotFunctions } from "./snapshot-functions.ts";
 
 const functions = lines([
   snapshotFunctions,
-  registerLibrary(lines([raw(directoriesLibrary), raw(storeLibrary), raw(replayLibrary)])),
+  registerLibrary(lines([raw(directoriesLibrary), raw(openLibrary), raw(storeLibrary), raw(replayLibrary)])),
 ]);
 
 /** Only a failure and the runs after it need these functions. */
