@@ -563,7 +563,12 @@ echo 'rm /srv/app/hook; cd /srv/app && su plain -c "${attack}"' >/srv/app/hook`)
     },
   );
 
-  test("restores a user's file, and stages it where a default ACL gives that user no access", async () => {
+  test("restores a user's file, and stages it where a default ACL gives that user no access", async ({
+    onTestFinished,
+  }) => {
+    // Only the copies on another file system are staged.
+    await sh("mkdir -p /var/lib/conn3x-restore; mount -t tmpfs -o mode=700 none /var/lib/conn3x-restore");
+    onTestFinished(async () => void (await sh("umount /var/lib/conn3x-restore")));
     await sh(`chown plain /srv/app; setfacl -d -m u:plain:rwx,o::rwx /srv/app
 su plain -c 'echo mine >/srv/app/own; ln -s own /srv/app/link'
 printf '#!/bin/sh\\ncase "$*" in */fd/6/) stat -c %%a /proc/self/fd/6/ >>/srv/stage ;; esac\\nexec /bin/cp "$@"' >/usr/local/bin/cp
