@@ -86,7 +86,8 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
   test.skipIf(release === developmentBuild)(
     "a failed handler restores the file that the release has saved",
     async () => {
-      await must("echo false >/run/hook");
+      // The new file would return if the handler failed with the old one too.
+      await must("echo grep -q edited /srv/shop/etc/shop.conf >/run/hook");
       await run(1, "apply", "-auto-approve");
       expect(await must("cat /srv/shop/etc/shop.conf")).toBe("edited\n");
     },
