@@ -205,7 +205,7 @@ test.each(examples)(
   "example $index of the page $name is valid and formatted",
   async ({ name, index, example }) => {
     const directory = join(workspace, `${basename(name)}-${index}`);
-    const configuration = /^(step|module "firewall")/.test(example)
+    const configuration = /^(step|handler|module "firewall")/.test(example)
       ? `circuit "web" {\nhosts = { web1 = "192.0.2.5" }\n${example}}\n`
       : example.replace("~/.ssh/config", "ssh_config");
     write(join(directory, "main.circuit.hcl"), configuration);
