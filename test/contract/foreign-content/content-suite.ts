@@ -111,6 +111,8 @@ async function play(host: ContentHost, row: ContentCase, scenario: Scenario): Pr
 export function contentSuite(stage: () => ContentHost, cases: readonly ContentCase[]): void {
   test.each(cases.map((row) => [`${row.kind} ${row.title ?? ""}`.trim(), row] as const))(
     "%s loses no content that Conn3x did not write",
+    // One test plays every scenario of its kind, each with several applies.
+    { timeout: 180_000 },
     async (_, row) => {
       const places = new Map<string, Finding["place"]>();
       const report: string[] = [];
