@@ -126,8 +126,9 @@ systemctl restart ssh`),
     ]);
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
     // The host copies the adopted file (rule P9), which takes about 18 processes and 10 kB.
+    // Keeping the old version for the handler (rule C24) takes four round trips and 30 kB.
     const programs = await expectAtMost(
-      { roundTrips: 8, processes: 138, kilobytes: 98 },
+      { roundTrips: 12, processes: 150, kilobytes: 130 },
       "apply",
       "-auto-approve",
     );
