@@ -114,6 +114,8 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
       fleet(hosts, 1).replaceAll("{ address =", "{ host_id = name, address =");
     await apply(machines("web1", "web2"));
     expect((await apply(machines("web2", "web3"))).output).not.toContain(warning);
+    // All hosts share one directory, and a new machine would not have the file of the former web1.
+    rmSync(inRoot("web1.unit"));
     expect((await apply(machines("web1"))).output).toContain(warning);
   });
 
