@@ -48,7 +48,8 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     await logOf(fleet(["web1", "web2"], 1));
     await logOf(fleet(["web1"], 1), "drain");
     const { log, output } = await apply(fleet(["web1", "web2"], 2));
-    expect(log).toEqual([...on("web2", change.slice(1)), ...web1(...change)]);
+    // The removal has deleted the record of the block, so `mute` counts as new and runs again.
+    expect(log).toEqual([...on("web2", change), ...web1(...change)]);
     expect(output).toContain("have not succeeded on web2");
   });
 });
