@@ -25,7 +25,8 @@ const query = defineSystemQuery<boolean, string, { readonly name: string }>({
   subject: ({ name }) => name,
   files: () => [],
   buildScript: (names) => script`c3x_resolves_own_name() {
-  for service in $(sed -n 's/#.*//; s/^hosts://p' /etc/nsswitch.conf 2>/dev/null); do
+  services=$(sed -n 's/#.*//; s/^hosts://p' /etc/nsswitch.conf 2>/dev/null)
+  for service in $services; do
     case $service in
       myhostname | resolve) timeout ${lookupTimeout} getent -s "$service" hosts localhost >/dev/null 2>&1 && return ;;
       dns) break ;;
