@@ -32,8 +32,6 @@ export const dripsResponse: Attacker = {
 
 export const dripsAfterExit: Attacker = {
   does: "keeps printing single bytes after the command has exited",
-  // An exit status without end markers is a valid result, because a command may have killed its shell.
-  mayAnswer: true,
   command: (victim, channel, command) =>
     imitateShellStartup(channel, command, () => {
       exit(victim, channel);

@@ -39,6 +39,18 @@ it.each([
   expect(run.stdout.toString()).toBe(`${expected}\n`);
 });
 
+it("returns the output that arrives long after the exit status", async () => {
+  // sshd reports the status at once, while the output may wait behind the traffic of other channels.
+  const delay = 'while IFS= read -r line; do [ "$line" != late ] || sleep 1; printf "%s\\n" "$line"; done';
+  const execCommand = ["bash", "-c", `exec "$@" > >(${delay})`, "bash"];
+  const pool = createSessionPool();
+  const run = await pool
+    .session(resolveLogin({ address: "box", execCommand }))
+    .run({ script: "echo late; exit 3" });
+  await pool.close();
+  expect([run.status, run.stdout.toString()]).toEqual([3, "late\n"]);
+});
+
 it.each([
   ["exec_command", { address: "box", execCommand: ["env"] }],
   ["the local transport", { address: "localhost", transport: "local" }],

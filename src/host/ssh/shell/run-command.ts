@@ -29,7 +29,7 @@ import type { ShellReservation } from "./shell-reservations.ts";
 import { createStdoutStream } from "./stdout-stream.ts";
 
 /**
- * If the remote shell exits without marking the end of a command's output, the output is considered complete once no
+ * If the remote shell fails without marking the end of a command's output, the output is considered complete once no
  * data has arrived for this long.
  */
 const quietPeriodMs = 300;
@@ -130,13 +130,23 @@ export async function runCommand(
     exited(status) {
       // Nothing would clear a new timer, which would delay the exit of this process.
       if (isOver) return;
-      const end = performance.now() + toTimerDelay(login.connectTimeout);
+      const patienceMs = toTimerDelay(login.connectTimeout);
+      clearTimeout(timer);
+      // A shell that exits with 0 has printed its markers, but its status can overtake them on a busy connection.
+      if (status === 0) {
+        const isTracked = request.work !== undefined;
+        timer = setTimeout(
+          () => outcome.reject(orphanedCommandError(login, undefined, isTracked)),
+          patienceMs,
+        );
+        return;
+      }
+      const end = performance.now() + patienceMs;
       const whenQuiet = (): void => {
         const quiet = performance.now() - shell.lastActivity();
         if (quiet >= quietPeriodMs || performance.now() > end) withoutMarks(status);
         else timer = setTimeout(whenQuiet, quietPeriodMs - quiet);
       };
-      clearTimeout(timer);
       whenQuiet();
     },
     ended(lost, status) {
