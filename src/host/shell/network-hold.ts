@@ -31,7 +31,8 @@ true
 /** Works on a copy of the live state, because a handler's restore deletes the directory of its hold. */
 const buildUndo = ({ directory }: PendingChange, restoreFiles: Script): Script => script`${raw(stateLibrary)}
 [ ! -e ${directory}/seen ] || c3x_booted=
-c3x_live=$(mktemp -d) && cp -a ${directory}/live/. "$c3x_live" && cd "$c3x_live" || cd ${directory}/live
+# shellcheck disable=SC2164 # The files must be restored even without the live state.
+{ c3x_live=$(mktemp -d) && cp -a ${directory}/live/. "$c3x_live" && cd "$c3x_live"; } || cd ${directory}/live
 [ ! -e loading ] || echo >checksum.network
 c3x_changed_types=$(c3x_list_changed_types 2>/dev/null)
 (${restoreFiles}
@@ -151,6 +152,7 @@ printf '%s\n' ${paths} >>${pending.directory}/paths`;
 export const restoreSnapshots = (pending: PendingChange): Script =>
   script`[ -n "$c3x_changed_types$c3x_booted" ] || ${hasUnloadedFiles(pending)} || exit 0
 c3x_failed=0
+# shellcheck disable=SC2045 # The paths contain no spaces, and a pattern cannot reverse their order.
 for c3x_script in $(ls -r ${pending.directory}/saved/*/restore); do sh "$c3x_script" || c3x_failed=1; done
 exit $c3x_failed`;
 
@@ -163,6 +165,7 @@ cd ${stepHoldDirectory} || exit
 grep -qs ${`${stepHoldDirectory}/[t]imer`} /proc/[0-9]*/cmdline || { rm -rf ${stepHoldDirectory}; exit; }
 set -- pending-*
 [ -d "$1" ] && [ ! -e expired ] && true >seen && true >made || exit
+# shellcheck disable=SC2012 # The names are generated, and contain no newline.
 echo "$1" "$(cat seconds)" "$(ls saved | tail -n 1)" "$(${hasUnloadedFiles({ directory: "." })} || echo loaded)"
 cat paths
 ) 2>/dev/null`;

@@ -67,7 +67,7 @@ const getMaxChangeSeconds = ({ isOpen }: UnconfirmedChange): number => (isOpen ?
  */
 const timer = (change: UnconfirmedChange): Script => script`${undoFunction}
 left=${change.seconds} patience=${getMaxChangeSeconds(change)}
-while ${isPending(change)} && [ $left -gt 0 ] && [ ! -e ${change.directory}/expired ]; do
+while ${isPending(change)} && [ "$left" -gt 0 ] && [ ! -e ${change.directory}/expired ]; do
   if [ -e ${change.directory}/made ] || ${change.isBusy ?? raw("false")}; then
     rm -f ${change.directory}/made
     left=$(cat ${change.directory}/seconds 2>/dev/null || echo ${change.seconds}) patience=0

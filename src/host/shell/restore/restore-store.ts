@@ -31,7 +31,7 @@ const inStores = ({ stores, owned = [] }: Stores, body: Script, opens = true): S
   script`${functions}
 c3x_owned=${owned.join(" ")}
 for handler in ${stores}; do
-  ${opens ? raw('c3x_open_store "$handler" || continue') : []}
+  ${raw(opens ? 'c3x_open_store "$handler"' : "true")} || continue
   ${body} || exit
 done`;
 
