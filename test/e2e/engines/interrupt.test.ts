@@ -48,12 +48,17 @@ interface ExitResult {
 async function runInterruptedApply(
   engine: string,
   signals: readonly { readonly signal: NodeJS.Signals; readonly when: () => Promise<boolean> | boolean }[],
+  ...options: readonly string[]
 ): Promise<ExitResult> {
-  const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve", `-engine=${engine}`], {
-    cwd: directory,
-    env: { ...process.env, TMPDIR: join(directory, "tmp") },
-    stdio: ["ignore", "pipe", "pipe"],
-  });
+  const child = spawn(
+    process.execPath,
+    [cliFile, "apply", "-auto-approve", `-engine=${engine}`, ...options],
+    {
+      cwd: directory,
+      env: { ...process.env, TMPDIR: join(directory, "tmp") },
+      stdio: ["ignore", "pipe", "pipe"],
+    },
+  );
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream.on("data", (chunk) => {
@@ -149,8 +154,9 @@ resource "terraform_data" "slow" {
       await until("all processes have exited", 30, () => listTestProcesses().length === 0);
       expect(readdirSync(join(directory, "tmp"))).toHaveLength(1);
       // The lock was released, so the next apply completes the remaining work.
+      // The engine may not have saved the first step, in which case repeating the command needs a choice.
       write(web("true"));
-      const rest = await runInterruptedApply(engine, []);
+      const rest = await runInterruptedApply(engine, [], "-replace=web/slow");
       expect(rest.status, rest.output).toBe(0);
       expect(readdirSync(join(directory, "tmp"))).toEqual([]);
     });

@@ -53,6 +53,7 @@ chmod 755 /usr/bin/shop-cluster`);
     });
 
     test("gives an added host the same password", async () => {
+      await onAll("rm -f /etc/shop.password");
       const apply = open(password);
       // Only the embedded engine keeps the step on its host if the added host sorts first.
       const original = lab.hosts[option === "" ? 1 : 0]!;
