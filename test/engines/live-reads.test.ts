@@ -402,7 +402,8 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
           step("later", "command", 'run = "true"'),
       ),
     );
-    const { stdout } = await conn3x("plan", ...option);
+    // The files are already in place, so the command needs a choice.
+    const { stdout } = await conn3x("plan", "-replace=web/later", ...option);
     expect(stdout).toContain("2 to adopt; 1 command to run");
     expect(stdout).not.toMatch(/known after apply|query/);
   });
