@@ -136,7 +136,8 @@ chmod +x /usr/local/bin/${program}`);
     test.each([
       ["a file of another owner", "chown plain b/4", filesOfB],
       ["a file of another group", "chgrp plain b/4", filesOfB],
-      ["a link in place of a file", "ln -sf /etc/motd b/4", filesOfB],
+      // Conn3x did not write this entry, so it never joins the stream, and does not hold back its neighbours.
+      ["a link in place of a file", "ln -sf /etc/motd b/4", ["b/4"]],
       ["a default ACL", "setfacl -dm u:plain:r b", [...filesOfB, "b/new/6"]],
       ["a setgid directory", "chgrp plain b; chmod g+s b", [...filesOfB, "b/new/6"]],
     ])("leaves %s to single writes", async (_, change, expected) => {
