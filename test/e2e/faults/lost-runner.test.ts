@@ -59,7 +59,7 @@ describeLab("runners that lose their disks", () => {
       expect(await runners.succeed("state", "discard-journal")).toMatch(
         /^Discarded the journal of postgres:/,
       );
-      await runners.succeed("apply", "-auto-approve");
+      await runners.succeed("apply", "-auto-approve", "-adopt");
       for (const host of lab.hosts) await findRemainingObjects(host);
     });
   });

@@ -90,14 +90,20 @@ export function createRunners(options: {
       checkOut(version);
       await succeed("init", ...initOptions);
     },
-    /** Runs a command. If the killed run still holds the lock, first follows the advice of the error. */
+    /**
+     * Runs a command, and follows the advice of its error if the killed run still holds the lock. If the journal was
+     * lost, it chooses to run the commands again, which {@link findWrongRuns} then reports.
+     */
     async recover(...args: readonly string[]): Promise<void> {
       const { status, stderr } = await run(...args);
       if (status === 0) return;
-      const id = /conn3x force-unlock ([\w-]+)/.exec(stderr.replace(/[\s│]+/g, " "))?.[1];
-      expect(id, stderr).toBeDefined();
-      await succeed("force-unlock", "-force", id!, ...args.filter((arg) => arg.startsWith("-engine=")));
-      await succeed(...args);
+      const advice = stderr.replace(/[\s│]+/g, " ");
+      const id = /conn3x force-unlock ([\w-]+)/.exec(advice)?.[1];
+      const replacements = advice.match(/-replace=web\/\w+/g) ?? [];
+      expect(id ?? replacements[0], stderr).toBeDefined();
+      if (id !== undefined)
+        await succeed("force-unlock", "-force", id, ...args.filter((arg) => arg.startsWith("-engine=")));
+      await succeed(...args, ...replacements);
     },
     async applyAndKill(moment: KillMoment | undefined): Promise<KilledApply> {
       const reported: string[] = [];
