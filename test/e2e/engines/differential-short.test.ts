@@ -104,6 +104,7 @@ ${steps}}
  */
 const normalizeOutput = (output: string): readonly string[] =>
   maskRevisions(output)
+    .replace(/\d{8}T\d{6}Z-\w{6}/g, "COPY")
     .trim()
     .replace(
       /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on [^:\n]+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not applied: .*))$/gm,
