@@ -22,8 +22,9 @@ export { clearSecretRegistry } from "../values/secrets/secret-registry.ts";
 /** Runs a `conn3x` command line and returns its exit code. `argv` excludes the program name. */
 export async function runCli(argv: readonly string[]): Promise<ExitCode> {
   const parsed = parseCommandLine(argv, commandSet);
-  const plain = parsed.kind === "command" && parsed.options.flag("no-color");
-  const terminal = processTerminal(!plain);
+  const isSet = (name: string): boolean =>
+    parsed.kind === "command" && parsed.options.declaring<OptionSpec>(name)?.flag(name) === true;
+  const terminal = processTerminal(!isSet("no-color"), isSet("show-sensitive"));
   const status = await dispatchCommand(parsed, terminal);
   // Streams emit write errors asynchronously, so wait for the next iteration of the event loop before checking for
   // them.

@@ -124,6 +124,7 @@ const reviewAdvice = "Review the checkout, then run the command without -untrust
 const untrustedOptions = {
   unmanaged: `it would show the accounts, keys and files of a whole host. ${reviewAdvice}`,
   "show-private": `the untrusted configuration could name any file, such as /etc/shadow. ${reviewAdvice}`,
+  "show-sensitive": `the untrusted configuration could print any secret or file. ${reviewAdvice}`,
   "ask-become-pass":
     "the untrusted configuration defines the hosts and could send your password to any server. Run the plan with a login that does not need a password.",
 };

@@ -15,7 +15,7 @@ import type {
 } from "./command-line/shared-options.ts";
 import { createStateRequest } from "./engine-requests.ts";
 import { wereAllHostsReachedByApply } from "./render/unrefreshed-hosts.ts";
-import { type PlannedRun, withPlan } from "./run-session.ts";
+import { type PlannedRun, printPlan, withPlan } from "./run-session.ts";
 import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
 
 /** The wording of the prompt that requests approval for a plan. */
@@ -66,7 +66,7 @@ export async function planAndApply(
   const settings = { mode, operation: "OperationTypeApply", procedure, isApproved: approved } as const;
   return withPlan(context, settings, async (planned) => {
     const { plan, interrupts, view } = planned;
-    view.planned(plan);
+    await printPlan(planned);
     const allowsOutdated = options.declaring<typeof allowOutdated>("allow-outdated")?.flag("allow-outdated");
     if (approved && planned.isOutdated && !allowsOutdated) {
       view.report([outdatedCheckoutError]);

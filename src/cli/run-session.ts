@@ -17,7 +17,6 @@ import {
   type Project,
   planHasChanges,
   type RunAwaitingApply,
-  revealPrivateFiles,
   type StreamedResourceChanges,
 } from "../engine/index.ts";
 import { createUrnResolver } from "../values/urn.ts";
@@ -47,6 +46,7 @@ import { createWarningHandler, preparePoolOptions, withSessions } from "./ssh-se
 import { concealVariables } from "./terminal/host-log.ts";
 import type { InterruptController } from "./terminal/interrupts.ts";
 import { withDocument } from "./terminal/report-output.ts";
+import { revealPlan } from "./terminal/reveal-plan.ts";
 import { openView, type RunOutputView } from "./terminal/run-view.ts";
 
 /** A run whose plan is complete, together with the objects that are needed to show, save or apply the plan. */
@@ -58,10 +58,17 @@ export interface PlannedRun {
   readonly interrupts: InterruptController;
   /** Whether the checkout is behind a run whose changes the plan affects. Such a plan needs a review. */
   readonly isOutdated?: boolean;
-  /** Returns a copy of the plan with the content of private files, which must only be displayed. */
-  revealPrivateFiles(plan: Plan): ReturnType<typeof revealPrivateFiles>;
+  /** Applies `-show-private` and `-show-sensitive` to a copy of the plan, which must only be displayed. */
+  reveal(plan: Plan): ReturnType<typeof revealPlan>;
   /** Applies the plan, and records the run in the history if the plan has changes. */
   applyAndRecord(details: Pick<ApplyDescription, "operation" | "approval">): Promise<ApplyOutcome>;
+}
+
+/** Prints the plan of a run, with the content that the options reveal. */
+export async function printPlan({ plan, view, reveal }: PlannedRun): Promise<void> {
+  const shown = await reveal(plan);
+  view.report(shown.diagnostics);
+  view.planned(plan, shown.plan);
 }
 
 /** The settings that determine how a plan is created. */
@@ -212,7 +219,7 @@ async function planWithSessions(
           view,
           interrupts,
           applyAndRecord,
-          revealPrivateFiles: (plan) => revealPrivateFiles(plan, project, connections.provider),
+          reveal: (plan) => revealPlan(context, plan, project, connections.provider),
         },
         async (planned) =>
           callback(planning.saved ? planned : await withCheckoutFindings(context, project, planned)),

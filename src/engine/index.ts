@@ -41,6 +41,7 @@ export {
 } from "./plan.ts";
 
 export { revealPrivateFiles } from "./inspect/reveal-private-files.ts";
+export { revealOutputs, revealSensitiveValues, revealValue } from "./inspect/reveal-sensitive-values.ts";
 
 // Filtering of hosts and steps with options such as `-limit` and `-step`.
 export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";

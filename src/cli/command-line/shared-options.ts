@@ -163,6 +163,11 @@ export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOp
   expand,
 ];
 
+export const showSensitive = flag(
+  "show-sensitive",
+  "Print sensitive values, private files and the unmasked output of failures. The state, the history, logs, reports and saved plans are not affected",
+);
+
 /** The options that control how a plan is displayed. `conn3x show` also accepts them. */
 export const planDisplayOptions = [
   planFormat,
@@ -194,6 +199,7 @@ export const sessionOptions = [
   engine("Engine to use for planning and applying"),
   ...fleetOptions,
   ...planDisplayOptions,
+  showSensitive,
   flag("compact-warnings", "Show only the summary and location of each warning"),
   flag("json", "Print JSON lines in the format of OpenTofu's machine-readable UI"),
 ] as const satisfies readonly OptionSpec[];

@@ -168,7 +168,6 @@ const unsupportedOptionAdvice: Readonly<Record<string, string>> = {
   "generate-config-out": "Write the configuration of the imported resource manually.",
   "force-copy": "Use -migrate-state, which does not prompt for confirmation.",
   concise: "The output is concise by default. Use -expand for more detail.",
-  "show-sensitive": "To print a sensitive output, run conn3x output -raw NAME.",
 };
 
 const dryRunAdvice = "Use conn3x plan for a dry run that shows the changes as diffs.";

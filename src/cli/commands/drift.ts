@@ -2,7 +2,7 @@
 
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
-import { type Plan, type PlannedChange, revealPrivateFiles } from "../../engine/index.ts";
+import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { getPendingWork } from "../../revision/plan-decision.ts";
 import { listUnaccepted } from "../../survey/report/host-findings.ts";
 import { formatPath } from "../../values/path.ts";
@@ -17,6 +17,7 @@ import type {
   keepGoing,
   StateOption,
   showPrivate,
+  showSensitive,
   TargetingOption,
 } from "../command-line/shared-options.ts";
 import type { UnmanagedOption } from "../command-line/unmanaged-options.ts";
@@ -38,6 +39,7 @@ import { createWarningHandler, preparePoolOptions, withSessions } from "../ssh-s
 import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { type ReportBuilderRegistrar, withDocument } from "../terminal/report-output.ts";
+import { revealPlan } from "../terminal/reveal-plan.ts";
 import { acceptSurveys, prepareSurvey } from "./drift-baseline.ts";
 
 type DriftOption =
@@ -50,6 +52,7 @@ type DriftOption =
   | typeof json
   | typeof keepGoing
   | typeof showPrivate
+  | typeof showSensitive
   | (typeof driftDisplayOptions)[number];
 
 /**
@@ -102,9 +105,12 @@ async function showDrift(
     const accepted =
       survey && options.flag("accept") ? await acceptSurveys(plan, survey, project) : undefined;
     if (accepted !== undefined && "problem" in accepted) return refuse(accepted.problem);
-    const { plan: shown, diagnostics: hidden } = options.flag("show-private")
-      ? await revealPrivateFiles(plan, project, connections.provider)
-      : { plan, diagnostics: [] };
+    const { plan: shown, diagnostics: hidden } = await revealPlan(
+      context,
+      plan,
+      project,
+      connections.provider,
+    );
     report(hidden);
     all.push(...hidden);
     const drifted = findDriftedInstances(shown.changes);

@@ -3,7 +3,7 @@
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import { outputValues, type StateOutput } from "../../engine/index.ts";
+import { outputValues, revealOutputs, type StateOutput } from "../../engine/index.ts";
 import { compactJson, outputsJson } from "../../engine/json/index.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { showValue } from "../../values/format-value.ts";
@@ -53,6 +53,7 @@ function showAll(
   }
   if (options.flag("json")) terminal.json(`${outputsJson(outputs)}\n`);
   else if (outputs.size === 0) terminal.report([noOutputsWarning]);
+  else if (terminal.showsSensitive) terminal.out(outputText(revealOutputs(outputValues(outputs))));
   else terminal.out(outputText(outputValues(outputs)));
   return 0;
 }

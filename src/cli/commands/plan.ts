@@ -11,7 +11,7 @@ import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, ParsedOptions, SingleValueOptionSpec } from "../command-line/option.ts";
 import { type PlanModeOption, planModes, type RunOption } from "../command-line/shared-options.ts";
 import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
-import { withPlan } from "../run-session.ts";
+import { printPlan, withPlan } from "../run-session.ts";
 
 type PlanOption =
   | RunOption
@@ -40,11 +40,7 @@ export async function runPlan(context: CommandContext<PlanOption>): Promise<Exit
   return withPlan(context, planning, async (planned) => {
     const { run, plan, configuration, view, interrupts } = planned;
     if (interrupts.signal.aborted) return 1;
-    const shown = options.flag("show-private")
-      ? await planned.revealPrivateFiles(plan)
-      : { plan, diagnostics: [] };
-    view.report(shown.diagnostics);
-    view.planned(plan, shown.plan);
+    await printPlan(planned);
     diff?.(plan, view.terminal);
     if (out !== undefined) {
       const problems = (await run.save?.(out)) ?? [];

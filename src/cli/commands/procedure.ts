@@ -6,7 +6,7 @@ import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts
 import type { RunSessionOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { planAndApply } from "../plan-and-apply.ts";
-import { withPlan } from "../run-session.ts";
+import { printPlan, withPlan } from "../run-session.ts";
 
 type ProcedureOption =
   Exclude<RunSessionOption, { name: "engine" }> | BooleanOptionSpec<"auto-approve" | "dry-run">;
@@ -22,8 +22,8 @@ export async function runProcedure(context: CommandContext<ProcedureOption>): Pr
   };
   if (context.options.flag("dry-run")) {
     const settings = { mode: "normal", operation: "OperationTypePlan", procedure } as const;
-    return withPlan({ ...context, options }, settings, async ({ plan, view }) => {
-      view.planned(plan);
+    return withPlan({ ...context, options }, settings, async (planned) => {
+      await printPlan(planned);
       return 0;
     });
   }

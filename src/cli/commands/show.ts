@@ -6,6 +6,9 @@ import {
   getInstanceSubject,
   listStoredInstances,
   outputValues,
+  revealOutputs,
+  revealSensitiveValues,
+  revealValue,
   type StateFile,
   type StoredInstance,
 } from "../../engine/index.ts";
@@ -87,7 +90,7 @@ async function renderSavedPlan(
   };
   return withPlan(shown, planning, async ({ plan, configuration, view }) => {
     if (json) terminal.json(`${planJson(plan, configuration, createUrnResolver(engine.workspace()))}\n`);
-    else view.planned(plan);
+    else view.planned(plan, terminal.showsSensitive ? revealSensitiveValues(plan) : plan);
     return 0;
   });
 }
@@ -116,9 +119,16 @@ export function showInstances(
     const object = decodeStoredInstance(instance);
     const title = stepName(getInstanceSubject(undefined, instance.resource, instance.stored.key));
     if ("severity" in object) problems.push(object);
-    else shown.push({ ...instance, ...instance.stored, title, object });
+    else
+      shown.push({
+        ...instance,
+        ...instance.stored,
+        title,
+        object: terminal.showsSensitive ? revealValue(object) : object,
+      });
   }
   terminal.report(problems);
-  for (const text of renderState(shown, outputValues(outputs), terminal.colors)) terminal.out(text);
+  const values = terminal.showsSensitive ? revealOutputs(outputValues(outputs)) : outputValues(outputs);
+  for (const text of renderState(shown, values, terminal.colors)) terminal.out(text);
   return problems.length === 0 ? 0 : 1;
 }

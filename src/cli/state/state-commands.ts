@@ -5,6 +5,7 @@ import {
   flag,
   limit,
   lockOptions,
+  showSensitive,
   state,
   stateEngine,
   variableOptions,
@@ -52,7 +53,7 @@ export const stateCommands: readonly CommandDefinition[] = [
     name: "state show",
     summary: "Show the attributes of instances in the state",
     args: [{ ...address, required: true, many: true }],
-    options: [state, stateEngine, ...hostOptions],
+    options: [state, stateEngine, ...hostOptions, showSensitive],
     load: async () => (await import("../commands/state.ts")).runStateShow,
   }),
   command({

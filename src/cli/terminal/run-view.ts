@@ -2,7 +2,13 @@
 
 import { version } from "../../core/index.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
-import { type ApplyOutcome, type EventSink, isComplete, type Plan } from "../../engine/index.ts";
+import {
+  type ApplyOutcome,
+  type EventSink,
+  isComplete,
+  type Plan,
+  revealOutputs,
+} from "../../engine/index.ts";
 import { ApplyEventRecorder } from "../../engine/json/index.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext } from "../command.ts";
@@ -116,9 +122,9 @@ function openTextView(
           expand: options.flag("expand"),
         }),
       );
+      const outputs = plain.showsSensitive ? revealOutputs(outcome.outputs) : outcome.outputs;
       // As in OpenTofu, outputs are not shown after a failure.
-      if (isComplete(outcome) && outcome.outputs.size > 0)
-        terminal.out(`\nOutputs:\n\n${outputText(outcome.outputs)}`);
+      if (isComplete(outcome) && outputs.size > 0) terminal.out(`\nOutputs:\n\n${outputText(outputs)}`);
     },
     close() {
       live.close();

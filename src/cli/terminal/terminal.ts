@@ -37,6 +37,8 @@ export interface Terminal extends StandardOutputWriter {
   readonly live: boolean;
   /** Whether prompts can be used, which requires standard input to be a terminal, a pipe or a file. */
   readonly interactive: boolean;
+  /** Whether `-show-sensitive` is set. Only text that is printed directly may depend on it. */
+  readonly showsSensitive?: boolean;
   /** Shows warnings on standard output and errors on standard error, as OpenTofu does. */
   report(diagnostics: readonly Diagnostic[]): void;
   /** Prints a prompt and reads one line. Returns undefined if the input ends or `signal` is aborted. */
@@ -47,7 +49,7 @@ export interface Terminal extends StandardOutputWriter {
 const plainWidth = 78;
 
 /** Creates the terminal for the standard streams of this process. `color` is false if `-no-color` is set. */
-export function processTerminal(color: boolean): Terminal {
+export function processTerminal(color: boolean, showsSensitive = false): Terminal {
   const { stdout, stderr, env } = process;
   const output = processOutput();
   const wanted = color && (env.NO_COLOR ?? "") === "" && env.TERM !== "dumb";
@@ -75,6 +77,7 @@ export function processTerminal(color: boolean): Terminal {
     },
     live: stdout.isTTY === true,
     interactive: canReadInput(),
+    showsSensitive,
     report(diagnostics) {
       for (const diagnostic of diagnostics) {
         const width = stdout.columns || plainWidth;
