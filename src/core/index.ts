@@ -61,7 +61,7 @@ export { describeImportIdentity } from "./import/import-resource.ts";
 export type { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 export { deletesFromHost } from "./objects/object-removal.ts";
 export { privateDataForDelete } from "./stored/planned-private-data.ts";
-export { decodePrivate, lastApplied } from "./stored/private-data.ts";
+export { decodePrivate, decodePrivateField, encodePrivateField, lastApplied } from "./stored/private-data.ts";
 export { newerStateError, outdatedStateError, upgradeState } from "./stored/upgrade-state.ts";
 export { stateVersion } from "../resources/index.ts";
 

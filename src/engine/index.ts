@@ -69,3 +69,4 @@ export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "
 export { outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";
 export { ignoreStateInGit } from "./encryption/ignore-in-git.ts";
+export { listSecrets } from "./plan/sensitive-file-diffs.ts";

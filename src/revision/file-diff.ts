@@ -26,24 +26,36 @@ export interface FileDiff {
   /** The changed lines. The list is empty if {@link hidden} is set. */
   readonly hunks: readonly FileDiffHunk[];
   readonly hidden?: HiddenDiffReason;
+  /** Set if the lines are hidden because of a write-only value. */
+  readonly isWriteOnly?: true;
   /** Set if the change is the removal of the step's previous object. It does not happen if that object is kept. */
   readonly isRemoval?: true;
 }
 
-/** The lines of private diffs, by their empty `hunks`. They are kept apart, so that nothing that stores a diff stores them. */
-const privateHunks = new WeakMap<FileDiff["hunks"], FileDiff["hunks"]>();
+/** The lines of hidden diffs, by their empty `hunks`. They are kept apart, so that nothing that stores a diff stores them. */
+const hiddenHunks = new WeakMap<FileDiff["hunks"], FileDiff["hunks"]>();
 
 /** Returns a diff without the text of its lines. */
 export function hideFileDiff(diff: FileDiff, hidden: HiddenDiffReason): FileDiff {
+  if (diff.hidden === hidden || diff.hidden === "sensitive") return diff;
   const hunks: FileDiff["hunks"] = [];
-  if (hidden === "private" && diff.hidden === undefined) privateHunks.set(hunks, diff.hunks);
-  return hidden === diff.hidden ? diff : { ...diff, hunks, hidden };
+  const lines = diff.hidden === undefined ? diff.hunks : hiddenHunks.get(diff.hunks);
+  if (lines !== undefined && hidden !== "too_large") hiddenHunks.set(hunks, lines);
+  return { ...diff, hunks, hidden };
 }
 
-/** Returns a diff with its lines if this process has hidden them only because the file is private. */
+/** Returns a diff without its lines, which no option reveals because they may contain a write-only value. */
+export const hideWriteOnlyDiff = (diff: FileDiff): FileDiff => ({
+  ...diff,
+  hunks: [],
+  hidden: "sensitive",
+  isWriteOnly: true,
+});
+
+/** Returns a hidden diff with its lines, if this process has them. */
 export function revealFileDiff(diff: FileDiff, mask: (line: string) => string): FileDiff {
   const { hidden: _, ...shown } = diff;
-  const hunks = privateHunks.get(diff.hunks)?.map(({ line, removed, added }) => ({
+  const hunks = hiddenHunks.get(diff.hunks)?.map(({ line, removed, added }) => ({
     line,
     removed: removed.map(mask),
     added: added.map(mask),

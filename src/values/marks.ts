@@ -1,25 +1,32 @@
 /** @module Adds, removes and restores the sensitive and ephemeral marks of values. */
 
-import { CompactEntries } from "./compact-entries.ts";
+import { CompactEntries, isEntries } from "./compact-entries.ts";
 import { children, rebuild, setPath } from "./nested-values.ts";
 import type { Path } from "./path.ts";
-import type { Value, ValueMark } from "./value.ts";
+import type { Division, Value, ValueMark } from "./value.ts";
 
 /** A path inside a value, and the marks (sensitive or ephemeral) that apply at that path. */
 export interface ValuePathWithMarks {
   readonly path: Path;
   readonly marks: ReadonlySet<ValueMark>;
+  /** See {@link Value.division}. */
+  readonly division?: Division;
 }
 
 /** Returns the value marked as sensitive or ephemeral. */
 export function withMark(value: Value, mark: ValueMark): Value {
-  return value.marks?.has(mark) ? value : withMarks(value, [mark]);
+  return withMarks(value, [mark]);
 }
 
-/** Adds marks, such as `sensitive`, to a value. Returns the same object if it already has all of them. */
+/**
+ * Adds marks, such as `sensitive`, to the whole of a value, so that a divided string loses its division. Returns the same
+ * object if nothing changes.
+ */
 export function withMarks(value: Value, marks: Iterable<ValueMark>): Value {
   let all: Set<ValueMark> | undefined;
-  for (const mark of marks) if (!value.marks?.has(mark)) all = (all ?? new Set(value.marks)).add(mark);
+  for (const mark of marks)
+    if (!value.marks?.has(mark) || value.division !== undefined)
+      all = (all ?? new Set(value.marks)).add(mark);
   return all === undefined ? value : { type: value.type, data: value.data, marks: all };
 }
 
@@ -42,7 +49,8 @@ export function unmarkDeep(value: Value): {
 }
 
 function strip(value: Value, path: Path, found: ValuePathWithMarks[]): Value {
-  if (value.marks !== undefined && value.marks.size > 0) found.push({ path, marks: value.marks });
+  const { marks, division } = value;
+  if (marks !== undefined && marks.size > 0) found.push({ path, marks, ...(division && { division }) });
   return rebuild(unmark(value), (child, step) =>
     isUnmarkedPrimitive(child) ? child : strip(child, [...path, step], found),
   );
@@ -54,9 +62,20 @@ const isUnmarkedPrimitive = ({ data, marks }: Value): boolean =>
 /** Marks the given paths in a value as sensitive or ephemeral. Paths that do not exist are ignored. */
 export function markPaths(value: Value, paths: readonly ValuePathWithMarks[]): Value {
   return paths.reduce(
-    (marked, { path, marks }) => setPath(marked, path, (inner) => withMarks(inner, marks)),
+    (marked, mark) => setPath(marked, mark.path, (inner) => restoreMarks(inner, mark)),
     value,
   );
+}
+
+/** A value that is marked for a second reason is wholly sensitive. */
+const restoreMarks = (value: Value, { marks, division }: ValuePathWithMarks): Value =>
+  division === undefined || value.marks?.size ? withMarks(value, marks) : { ...value, marks, division };
+
+/** Moves the marks of a map or an object to its entries. */
+export function markEntries(value: Value): Value {
+  const { marks } = value;
+  if (!marks?.size || !isEntries(value.data)) return value;
+  return rebuild(unmark(value), (entry) => withMarks(entry, marks));
 }
 
 /** Checks whether a value or any nested value has the given mark, such as `sensitive`. */

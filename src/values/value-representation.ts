@@ -48,10 +48,18 @@ export type ValueMark = "sensitive" | "ephemeral";
 export type ValuePayload =
   null | Unknown | string | boolean | BigFloat | readonly Value[] | ReadonlyMap<string, Value>;
 
+/** The parts of a string. They alternate between public text and secrets, and the first and the last are public. */
+export type Division = readonly string[];
+
 /** A typed HCL value, which may be null, unknown, sensitive or ephemeral. */
 export interface Value {
   readonly type: Type;
   readonly data: ValuePayload;
   /** Flags that mark this value as sensitive or ephemeral. Elements of a collection are marked separately. */
   readonly marks?: ReadonlySet<ValueMark>;
+  /**
+   * The parts of a sensitive string that a template has built. It still describes that text if `data` has been replaced,
+   * so read it with `getDivision`.
+   */
+  readonly division?: Division;
 }

@@ -22,6 +22,7 @@ import { boolType, listOf, mapOf, numberType, objectOf, setOf, stringType, type 
 import { Unknown, type UnknownValueRefinement, type Value, type ValueMark } from "./value-representation.ts";
 
 export {
+  type Division,
   Unknown,
   type UnknownValueRefinement,
   type Value,

@@ -1,5 +1,5 @@
 /** @module Renders the lines that a step changes in a file that it edits. */
-import type { PlannedChange } from "../../engine/index.ts";
+import { listSecrets, type PlannedChange } from "../../engine/index.ts";
 import type { FileDiff, HiddenDiffReason } from "../../revision/file-diff.ts";
 import { listFileDiffs } from "../../revision/plan-decision.ts";
 import { privateReason } from "./circuits/hidden-content-summary.ts";
@@ -19,19 +19,19 @@ const headings: Readonly<Record<FileDiff["action"], string>> = {
 };
 
 /** Returns the diffs of the files that a change edits. Each run of changed lines has a heading with its position. */
-export const renderFileDiffs = ({ decision }: PlannedChange): readonly PlanOutputLine[] =>
-  listFileDiffs(decision).flatMap(renderFileDiff);
+export const renderFileDiffs = (change: PlannedChange): readonly PlanOutputLine[] =>
+  listFileDiffs(change.decision).flatMap((diff) => renderFileDiff(diff, change));
 
-function renderFileDiff(diff: FileDiff): readonly PlanOutputLine[] {
+function renderFileDiff(diff: FileDiff, change: PlannedChange): readonly PlanOutputLine[] {
   const { path = "(sensitive)", action, hunks, hidden } = diff;
-  if (hidden !== undefined)
+  if (hidden !== undefined) {
+    // The number of lines of a secret is a secret too.
+    const count = listSecrets(change).length > 0 ? "" : `${countLines(diff)}, `;
+    const advice = hidden === "sensitive" && !diff.isWriteOnly ? "; see plan -show-sensitive" : "";
     return [
-      line(
-        0,
-        "~",
-        `${path}${headings[action]}: ${countLines(diff)}, not shown because ${hiddenReasons[hidden]}`,
-      ),
+      line(0, "~", `${path}${headings[action]}: ${count}not shown because ${hiddenReasons[hidden]}${advice}`),
     ];
+  }
   if (hunks.length === 0) return action === "update" ? [] : [line(0, "~", `${path}${headings[action]}`)];
   // The heading is a context line, so that hosts whose diffs differ only in position are listed together.
   return hunks.flatMap((hunk) => [

@@ -5,7 +5,7 @@ import { type ChangeSymbol, line, type PlanOutputLine } from "./plan-line.ts";
 /** The number of unchanged lines that are shown around each change. */
 const contextLines = 3;
 /** The maximum number of changed lines in a diff. Larger diffs are slow to compute and too long to be useful. */
-const maxEditedLines = 4000;
+export const maxEditedLines = 4000;
 
 /**
  * Returns the unified diff from `before` to `after`, or undefined if too many lines differ. The hunk header

@@ -1,7 +1,7 @@
 /** @module Applies `-show-private` and `-show-sensitive` to the copy of a plan that is printed. */
 import type { Provider } from "../../core/index.ts";
 import type { Plan } from "../../engine/index.ts";
-import { type Project, revealPrivateFiles, revealSensitiveValues } from "../../engine/index.ts";
+import { type Project, revealPrivateFiles } from "../../engine/index.ts";
 import type { CommandContext } from "../command.ts";
 import type { showPrivate, showSensitive } from "../command-line/shared-options.ts";
 
@@ -15,6 +15,5 @@ export async function revealPlan(
   const showsSensitive = terminal.showsSensitive === true;
   const showsPrivate = options.declaring<typeof showPrivate>("show-private")?.flag("show-private");
   if (!showsSensitive && !showsPrivate) return { plan, diagnostics: [] };
-  const revealed = await revealPrivateFiles(plan, project, provider);
-  return showsSensitive ? { ...revealed, plan: revealSensitiveValues(revealed.plan) } : revealed;
+  return revealPrivateFiles(plan, project, provider, showsSensitive);
 }

@@ -7,7 +7,12 @@ import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
-import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
+import {
+  type FileDiff,
+  hideFileDiff,
+  hideWriteOnlyDiff,
+  isContentAttribute,
+} from "../../revision/file-diff.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
 import { type Decision, describeKeptFiles, unrestorableNote } from "../../revision/plan-decision.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
@@ -206,12 +211,10 @@ function getVisibleFileDiffs(
 ): readonly FileDiff[] {
   if (isCheckoutUntrusted()) return [];
   const diffs = results.flatMap((result) => result?.fileDiffs ?? []);
-  const hasSecret =
-    hasSecretForm(kind, prior) ||
-    hasSecretForm(kind, planned) ||
-    sensitivePaths.some(
-      ([first]) => first === undefined || ("attribute" in first && isContentAttribute(first.attribute)),
-    );
+  if (hasSecretForm(kind, prior) || hasSecretForm(kind, planned)) return diffs.map(hideWriteOnlyDiff);
+  const hasSecret = sensitivePaths.some(
+    ([first]) => first === undefined || ("attribute" in first && isContentAttribute(first.attribute)),
+  );
   return hasSecret ? diffs.map((diff) => hideFileDiff(diff, "sensitive")) : diffs;
 }
 

@@ -18,6 +18,7 @@ import { getInstanceBindings } from "../evaluate/resources/instance-expansion.ts
 import { createProgressReporter, reportsNoChange } from "../event.ts";
 import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
+import { hasDivision } from "../state/stored-divisions.ts";
 import {
   type ApplyContext,
   emitApplyStart,
@@ -249,7 +250,10 @@ function storeResponse(
     // A newly enabled step continues as an interrupted create.
     if (isUnfinished && begun && isSkipped(response.state)) return;
     const state = context.staysPending ? markAsPending(response.state) : response.state;
-    storeInstance(context, instance, { ...response, state }, plan.marks, hasFailed && !updates);
+    // A failed update may have left the old content in place.
+    const kept = hasFailed && updates ? instance.existing!.marks.filter(hasDivision) : [];
+    const marks = kept.length === 0 ? plan.marks : [...plan.marks, ...kept];
+    storeInstance(context, instance, { ...response, state }, marks, hasFailed && !updates);
     if (!(isUnfinished && updates && begun)) return;
     // Storing the prior object has ended the record of the object with a new ID that the update may have created.
     const { module, type, name } = splitResourceAddress(resource);

@@ -24,6 +24,7 @@ import type { StateOutput } from "../state/state.ts";
 import { encodeOutput, outputValue } from "../state/stored-object.ts";
 import { type ApplyContext, isRecreated, locateDiagnostics, reportAll } from "./apply-context.ts";
 import { storeBarriers } from "./store-barriers.ts";
+import { updateDivisions } from "./update-divisions.ts";
 
 /** Saves the outputs and check results after the last task. */
 export function storeFinalResults(context: ApplyContext): void {
@@ -55,6 +56,7 @@ export function storeRefreshed(context: ApplyContext): void {
   for (const { resource, key, object, stored } of decided.deposed)
     if (isNull(object)) store.remove(resource, key, stored.deposed);
   storeRefreshedInstances(context);
+  updateDivisions(context);
 }
 
 /** Saves the instances that the refresh changed or imported, and removes those that no longer exist. */

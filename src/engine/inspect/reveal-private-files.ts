@@ -1,6 +1,6 @@
 /**
- * @module Implements `-show-private`. The files are read after the plan is complete, and only a copy of the plan gets their
- * content, so it cannot reach the state, a saved plan or the history.
+ * @module Implements `-show-private`, and `-show-sensitive` for files. The files are read after the plan is complete, and
+ * only a copy of the plan gets their content, so it cannot reach the state, a saved plan or the history.
  */
 
 import { listLocalSources, type Provider } from "../../core/index.ts";
@@ -18,50 +18,78 @@ import { displayName } from "../../values/step-name.ts";
 import { dynamicType } from "../../values/type.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Project } from "../engine.ts";
-import { listPaths, listSecrets } from "../plan/sensitive-file-diffs.ts";
+import { hasWriteOnlySecret, listPaths, listSecrets } from "../plan/sensitive-file-diffs.ts";
 import { listLeftOut, type Plan, type PlannedChange } from "../plan.ts";
+import { findEditedContent, revealEditedContent } from "./reveal-edited-content.ts";
+import { revealSensitiveValues } from "./reveal-sensitive-values.ts";
 import { maskConfiguredSecrets } from "./validate.ts";
 
 /**
  * Returns a plan for display, with the content of each file that is hidden only because it is not world-readable.
  *
  * @param provider the configured provider of the run
- * @returns the plan, in which known secrets are masked, and a warning for each file that stays hidden
+ * @param showsSensitive whether to reveal all sensitive values, except for write-only ones, instead of masking them
+ * @returns the plan, and a warning for each file that stays hidden
  */
 export async function revealPrivateFiles(
-  plan: Plan,
+  hiddenPlan: Plan,
   project: Pick<Project, "configuration" | "variables">,
   provider: Provider,
+  showsSensitive = false,
 ): Promise<{ readonly plan: Plan; readonly diagnostics: readonly Diagnostic[] }> {
-  const { findHiddenText, maskText } = provider.privateFiles!;
+  const plan = showsSensitive ? revealSensitiveValues(hiddenPlan) : hiddenPlan;
+  const { findHiddenText } = provider.privateFiles!;
+  const maskText: Mask = showsSensitive ? (text) => text : provider.privateFiles!.maskText;
   // A drift check and a partial plan do not evaluate all secrets.
   maskConfiguredSecrets({ ...project, provider });
-  // An earlier value of a secret is not known, so it could not be masked.
-  const filesWithSecrets = new Set(
-    [...plan.changes, ...listLeftOut(plan)].filter((one) => listSecrets(one).length > 0).flatMap(listPaths),
-  );
+  // An earlier value of a secret is not known, so it could not be masked, unless the state has its division.
+  const writesSecret = (change: PlannedChange): boolean =>
+    showsSensitive ? hasWriteOnlySecret(change) : listSecrets(change).length > 0;
+  const secretWriters = [...plan.changes, ...listLeftOut(plan)].filter(writesSecret);
+  const filesWithSecrets = new Set(secretWriters.flatMap(listPaths));
+  const writersByFile = Map.groupBy(secretWriters.flatMap(listHostFiles), (file) => file);
+  const hasOtherWriter = (change: PlannedChange): boolean =>
+    listHostFiles(change).some((file) => (writersByFile.get(file)?.length ?? 0) > 1);
   const diagnostics: Diagnostic[] = [];
   async function reveal(planned: PlannedChange): Promise<PlannedChange> {
-    const { type, before, after, decision } = planned;
-    const fileDiffs = decision.fileDiffs?.map((diff) => revealFileDiff(diff, maskText));
-    const change = fileDiffs ? { ...planned, decision: { ...decision, fileDiffs } } : planned;
-    const placeholder = findPlaceholder(change);
-    if (placeholder === undefined) return change;
+    const change = revealEdits(planned, maskText, showsSensitive);
+    const { type, before, after, decision } = change;
     const paths = listPaths(change);
-    const hasSecret = listSecrets(change).length > 0 || paths.some((path) => filesWithSecrets.has(path));
+    const drifted = findEditedContent(change, plan.mode === "refresh-only");
+    const edited = drifted && !hasOtherWriter(change) ? drifted : undefined;
+    const editedText = String(edited?.value.data);
+    if (edited && !isPrivatePlaceholder(editedText))
+      return revealEditedContent(change, edited, editedText, maskText);
+    const placeholder = edited ? editedText : findPlaceholder(change);
+    if (placeholder === undefined) return change;
+    const hasSecret =
+      edited === undefined && (writesSecret(change) || paths.some((path) => filesWithSecrets.has(path)));
     const current = isNull(after) ? before : after;
     const found = [decision.existing, before].find((one) => one && listStrings(one).includes(placeholder));
     const object = unmarkDeep(setPath(found ?? current, at("ssh"), () => getPath(current, at("ssh"))!)).value;
     const text = hasSecret ? undefined : await findHiddenText({ type, object, paths, placeholder });
+    if (typeof text === "string" && edited) return revealEditedContent(change, edited, text, maskText);
     if (typeof text === "string") return withContent(change, placeholder, text, maskText);
     if (text !== undefined) return withValues(change, text, maskText);
     const cause = hasSecret ? "a step writes a secret to it" : "it could not be read again";
-    const detail = `The file of ${displayName(change)} is not shown, because ${cause}. Inspect it on the host.`;
+    const advice = hasSecret && !showsSensitive ? "Use -show-sensitive, or inspect" : "Inspect";
+    const detail = `The file of ${displayName(change)} is not shown, because ${cause}. ${advice} it on the host.`;
     diagnostics.push(warningDiagnostic("private-file-hidden", "Private file is not shown", detail));
     return change;
   }
   return { plan: { ...plan, changes: await Promise.all(plan.changes.map(reveal)) }, diagnostics };
 }
+
+/** Returns a change with the lines of the edits that it makes to shared files. */
+function revealEdits(change: PlannedChange, mask: Mask, showsSensitive: boolean): PlannedChange {
+  const fileDiffs = change.decision.fileDiffs?.map((diff) =>
+    diff.hidden === "private" || showsSensitive ? revealFileDiff(diff, mask) : diff,
+  );
+  return fileDiffs ? { ...change, decision: { ...change.decision, fileDiffs } } : change;
+}
+
+const listHostFiles = (change: PlannedChange): readonly string[] =>
+  [...new Set(listPaths(change))].map((path) => `${change.host}:${path}`);
 
 /** Returns the placeholder that a plan or a drift report would show for the file of a change. */
 function findPlaceholder({ before, decision }: PlannedChange): string | undefined {

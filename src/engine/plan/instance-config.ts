@@ -1,7 +1,9 @@
 /** @module Evaluates the configuration of one instance and separates its marks from its values. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { textPath } from "../../revision/inline-text.ts";
 import { unmarkDeep, type ValuePathWithMarks } from "../../values/marks.ts";
+import { isWithinPath } from "../../values/path.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
@@ -76,7 +78,13 @@ function toInstanceConfig(
   refreshed: RefreshedInstance | undefined,
 ): EvaluatedInstanceConfig {
   const { value: plain, paths } = hasMarkedSetting(value) ? unmarkDeep(value) : { value, paths: [] };
-  return { config: withIgnoredChanges(loaded, plain, refreshed), marks: paths };
+  return { config: withIgnoredChanges(loaded, plain, refreshed), marks: paths.map(keepContentDivision) };
+}
+
+/** Only the content of a file is displayed in parts. The division of a write-only value must not outlive the value. */
+function keepContentDivision(mark: ValuePathWithMarks): ValuePathWithMarks {
+  const { path, marks, division } = mark;
+  return division === undefined || isWithinPath(path, textPath) ? mark : { path, marks };
 }
 
 /** Applies `ignore_changes` by copying the ignored values from the existing object into the configuration. */

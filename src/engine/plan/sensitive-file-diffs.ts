@@ -10,7 +10,12 @@ import {
   type RealNames,
   secretContentFlag,
 } from "../../core/index.ts";
-import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
+import {
+  type FileDiff,
+  hideFileDiff,
+  hideWriteOnlyDiff,
+  isContentAttribute,
+} from "../../revision/file-diff.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
@@ -44,6 +49,9 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
     (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances === true);
   const withSecrets = [...changes, ...foreign].filter((change) => listSecrets(change).length > 0);
   const filesWithSecrets = new Set(withSecrets.flatMap(listPaths).flatMap(listNames));
+  const writeOnlyFiles = new Set(
+    withSecrets.filter(hasWriteOnlySecret).flatMap(listPaths).flatMap(listNames),
+  );
   const linesByHost = new Map(
     [...Map.groupBy(withSecrets, ({ host }) => host ?? "")].map(([host, here]) => [
       host,
@@ -58,13 +66,16 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
     const secretLines = linesByHost.get(change.host ?? "") ?? [];
     const hide = (diff: FileDiff): FileDiff => {
       const quoted = diff.hunks.flatMap(({ removed }) => removed).join("\n");
+      const names = listNames(removeExtraSlashes(diff.path ?? ""));
       const mayQuoteSecret =
         diff.removedLines > 0 &&
         (omitsSteps ||
-          listNames(removeExtraSlashes(diff.path ?? "")).some((name) => filesWithSecrets.has(name)) ||
+          names.some((name) => filesWithSecrets.has(name)) ||
           secretLines.some((line) => quoted.includes(line)));
       if (secrets.length === 0 && !mayQuoteSecret) return diff;
-      const { path, ...hidden } = hideFileDiff(diff, "sensitive");
+      const mayQuoteWriteOnly = diff.removedLines > 0 && names.some((name) => writeOnlyFiles.has(name));
+      const isWriteOnly = hasWriteOnlySecret(change) || mayQuoteWriteOnly;
+      const { path, ...hidden } = isWriteOnly ? hideWriteOnlyDiff(diff) : hideFileDiff(diff, "sensitive");
       const isPathSecret = secrets.some(({ data }) => typeof data === "string" && path?.includes(data));
       return path === undefined || isPathSecret ? hidden : { path, ...hidden };
     };
@@ -121,6 +132,10 @@ function withholdExistingContent<C extends DiffedChange>(
 /** Checks whether a planned or stored object has write-only content. */
 const hasWriteOnlyContent = (object: Value): boolean =>
   (getFields(object)?.get(secretContentFlag)?.data ?? null) !== null;
+
+/** Checks whether a step writes a write-only value, or has written one. */
+export const hasWriteOnlySecret = ({ before, after }: DiffedChange): boolean =>
+  hasWriteOnlyContent(before) || hasWriteOnlyContent(after);
 
 /** Returns the sensitive values of a step. The flag `secret_intact` stands for write-only content. */
 export function listSecrets({ before, after }: DiffedChange): readonly Value[] {

@@ -14,6 +14,7 @@ import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { serializeSensitivePaths } from "./sensitive-paths.ts";
 import { serializeType, serializeValue } from "./serialize-value.ts";
 import type { StateInstance, StateOutput } from "./state.ts";
+import { storeDivisions } from "./stored-divisions.ts";
 
 export interface InstanceToStore {
   readonly key: InstanceKey;
@@ -58,7 +59,7 @@ export function encodeInstance(from: InstanceToStore): StateInstance {
     schemaVersion: schema.version,
     attributes: serializeValue(object, from.type, true),
     sensitivePaths: pathsText(schema)(present.length === marks.length ? marks : present),
-    private: from.private,
+    private: storeDivisions(from),
     dependencies: from.dependencies,
     createBeforeDestroy: from.createBeforeDestroy,
     ...(from.skipDestroy && { skipDestroy: true }),

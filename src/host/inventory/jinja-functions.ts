@@ -3,6 +3,7 @@
 import { isAbsolute, relative, resolve } from "node:path";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import {
+  divideTemplateFile,
   evaluateString,
   type JinjaData,
   JinjaError,
@@ -14,10 +15,13 @@ import {
   scanTemplateFile,
 } from "../../lang/jinja/index.ts";
 import { expandHome } from "../../platform/files/expand-home.ts";
-import { isPlainObject, type Plain } from "../../values/plain-data.ts";
+import { markEntries } from "../../values/marks.ts";
+import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import { dynamicType, stringType } from "../../values/type.ts";
+import type { Division, Value } from "../../values/value.ts";
 import { HostScope } from "./ansible-context/host-scope.ts";
 import { hiddenVariables } from "./ansible-context/variable-names.ts";
+import { withholdSecrets } from "./ansible-context/withhold-secrets.ts";
 import { InventoryError } from "./inventory-error.ts";
 import type { ProviderFunction, ProviderFunctionParameter } from "./provider-function.ts";
 
@@ -58,6 +62,7 @@ export const jinjaFunctions: readonly ProviderFunction[] = [
         "The result has characters that HCL would change to Unicode Normalization Form C. Replace combining accents with precomposed characters.";
       throw new JinjaError("unsupported", reason, { file, line: 1 });
     },
+    divideTemplate: divideResult,
     checkTemplate: (path, directory) => void scanTemplateFile(locate(path, directory)),
   },
   {
@@ -83,6 +88,25 @@ export const jinjaFunctions: readonly ProviderFunction[] = [
     checkTemplate: (source) => void scanString(source, { origin: stringOrigin }),
   },
 ];
+
+/** Divides the result of `jinja`. If the template fails without its secrets, the whole result is a secret. */
+function divideResult(
+  [path, variables, ...options]: readonly Value[],
+  directory: string,
+): Division | undefined {
+  if ([path!, ...options].some(({ marks }) => marks?.size)) return undefined;
+  const args = [markEntries(variables!), ...options];
+  try {
+    return divideTemplateFile(
+      locate(String(path!.data), directory),
+      parseArguments(args.map(toPlain), directory),
+      parseArguments(args.map(withholdSecrets), directory).variables,
+    );
+  } catch (error) {
+    if (error instanceof JinjaError || error instanceof InventoryError) return undefined;
+    throw error;
+  }
+}
 
 /** Resolves a path against a directory. A relative path stays relative, so that messages show it as it was written. */
 function locate(path: string, directory: string): string {

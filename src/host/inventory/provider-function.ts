@@ -3,7 +3,7 @@
 import type { Path } from "../../values/path.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { Type } from "../../values/type.ts";
-import type { Value } from "../../values/value.ts";
+import type { Division, Value } from "../../values/value.ts";
 
 export interface ProviderFunctionParameter {
   readonly name: string;
@@ -43,6 +43,8 @@ export interface ProviderFunction {
   readonly preview?: ProviderFunction["call"];
   /** Replaces `call` and `preview` for a function that marks parts of its result as sensitive. */
   readonly callWithMarks?: (args: readonly Plain[], directory: string, decrypts: boolean) => Value;
+  /** See `EagerFunction.divide`. Only a function that renders templates can have it. */
+  readonly divideTemplate?: (args: readonly Value[], directory: string) => Division | undefined;
   /**
    * Checks the syntax of the template that the first argument names or contains. Only functions that render templates
    * have it.

@@ -43,7 +43,7 @@ export function getAttribute(value: Value, rawName: string, range: SourceRange, 
     );
   if (!isEntries(data)) return withMarksOf(unknownValue(type.element), value);
   const element = data.get(name);
-  if (element !== undefined) return withMarksOf(element, element, value);
+  if (element !== undefined) return withMarksOf(element, value);
   const hint = evaluator.secret || hasMarks(value) ? "" : didYouMean(name, data.keys());
   const detail = `This map does not have an element with the key ${JSON.stringify(name)}.${hint}`;
   return reportFailure(evaluator, range, "missing-map-element", "Missing map element", detail);
@@ -63,7 +63,7 @@ function getObjectAttribute(
     return reportFailure(evaluator, range, "unsupported-attribute", "Unsupported attribute", detail);
   }
   const attribute = isEntries(value.data) ? value.data.get(name) : undefined;
-  return withMarksOf(attribute ?? unknownValue(attributes[name]!), ...(attribute ? [attribute] : []), value);
+  return withMarksOf(attribute ?? unknownValue(attributes[name]!), value);
 }
 
 function describeInvalidAttributeAccess(type: Type, name: string): string {
@@ -105,7 +105,7 @@ export function getElement(collection: Value, key: Value, range: SourceRange, ev
   const found = findElement(collection, key, evaluator.secret || hasMarks(collection) || hasMarks(key));
   if (typeof found === "string")
     return isUnevaluated(collection) ? reportUnevaluated(collection, range, evaluator) : invalid(found);
-  return withMarksOf(found, found, collection, key);
+  return withMarksOf(found, collection, key);
 }
 
 /**

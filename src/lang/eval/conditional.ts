@@ -5,6 +5,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { friendlyTypeName } from "../../values/format-type.ts";
+import { divideString, withDivision } from "../../values/secrets/division.ts";
 import { boolType, type Type, typeEquals } from "../../values/type.ts";
 import { findUnevaluated } from "../../values/unevaluated-value.ts";
 import { unify } from "../../values/unify.ts";
@@ -73,7 +74,11 @@ export function selectBranch(
   const converted = convert(chosen.value, type);
   // The result is sensitive if either branch is. Otherwise its sensitivity would reveal which branch was selected.
   if (!isConversionError(converted)) {
-    return withMarksOf(converted.value, bool.value, then.value, otherwise.value);
+    const result = withMarksOf(converted.value, bool.value, then.value, otherwise.value);
+    const isTemplate = then.value.division !== undefined || otherwise.value.division !== undefined;
+    // A public condition selects a template as it is. The alternative to a whole secret may be a default password.
+    const keepsDivision = isTemplate && !bool.value.marks?.size;
+    return keepsDivision ? withDivision(result, divideString(converted.value)) : result;
   }
   const which = chosen === then ? "true" : "false";
   const detail = `The ${which} result value has the wrong type: ${converted.error}.`;

@@ -11,6 +11,7 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { unmark, unmarkDeep, withMarks } from "../../values/marks.ts";
 import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { formatPath, isWithinPath } from "../../values/path.ts";
+import { withDivision } from "../../values/secrets/division.ts";
 import { markedStrings, registerPublicHost, registerSecrets } from "../../values/secrets/secret-registry.ts";
 import type { Type } from "../../values/type.ts";
 import { findUnevaluated, unevaluatedKey } from "../../values/unevaluated-value.ts";
@@ -271,15 +272,16 @@ function callAndPropagateMarks(
       evaluator,
     );
   }
-  const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
+  const marked = withMarks(result, marks);
   const { data } = marked;
+  if (!marked.marks?.size || typeof data !== "string") return marked;
   // A function such as `format` or `jsonencode` embeds a secret in its result, and a program may print it on its own.
   // Skip functions such as `lookup`, which only select an element, because scanning a large map on every call would be slow.
-  if (marked.marks?.size && typeof data === "string" && !definition.params[0]?.allowMarked) {
+  if (!definition.params[0]?.allowMarked) {
     registerSecrets(values.flatMap(markedStrings));
     registerPublicHost(data, values);
   }
-  return marked;
+  return withDivision(marked, definition.divide?.(values));
 }
 
 /** Replaces the message of a function error with a generic one, because the original may quote a sensitive argument. */

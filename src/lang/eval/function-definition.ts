@@ -6,7 +6,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Path } from "../../values/path.ts";
 import type { Type } from "../../values/type.ts";
-import type { Value } from "../../values/value.ts";
+import type { Division, Value } from "../../values/value.ts";
 
 /** A parameter of a function in the expression language. */
 export interface FunctionParameter {
@@ -61,6 +61,11 @@ export interface EagerFunction {
    */
   readonly returnType: Type | ((args: readonly Value[]) => Type | FunctionError);
   readonly call: (args: readonly Value[]) => Value | FunctionError;
+  /**
+   * Divides a result that is a sensitive string, given the arguments with their marks. The public parts must not depend
+   * on a secret. Without this method, the whole result is a secret.
+   */
+  readonly divide?: (args: readonly Value[]) => Division | undefined;
 }
 
 /** A function that evaluates its arguments on demand and handles their diagnostics itself, as `try` and `can` do. */

@@ -3,6 +3,7 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
+import { concatenateDivisions, divideString, withDivision } from "../../values/secrets/division.ts";
 import { registerPublicHost, registerSecrets } from "../../values/secrets/secret-registry.ts";
 import { stringType } from "../../values/type.ts";
 import { stringValue, Unknown, unknownValue, type Value, type ValueMark } from "../../values/value.ts";
@@ -95,12 +96,12 @@ function evaluateForDirective(part: TemplateFor, evaluator: Evaluator): Value {
     const inner = bindLoopVariables(part, item, collection, evaluator);
     text.append(convertToString(evaluateTemplate(part.body, inner), part, inner));
   }
-  return withMarksOf(text.value(), text.value(), collection);
+  return withMarksOf(text.value(), collection);
 }
 
 /**
  * Concatenates string values. If any of them is unknown, the result is an unknown string whose prefix is the text known
- * so far.
+ * so far. A sensitive result records which of its parts are secrets.
  */
 class TemplateStringBuilder {
   #text = "";
@@ -123,8 +124,10 @@ class TemplateStringBuilder {
   }
 
   value(): Value {
-    if (this.#known && this.#marks.size > 0) registerPublicHost(this.#text, this.#parts);
-    return withMarks(this.#known ? stringValue(this.#text) : this.#unknown(), this.#marks);
+    const value = withMarks(this.#known ? stringValue(this.#text) : this.#unknown(), this.#marks);
+    if (!this.#known || this.#marks.size === 0) return value;
+    registerPublicHost(this.#text, this.#parts);
+    return withDivision(value, concatenateDivisions(this.#parts.map(divideString)));
   }
 
   #unknown(): Value {

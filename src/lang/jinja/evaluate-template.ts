@@ -1,13 +1,21 @@
 /** @module The functions that render and scan templates. They are synchronous, and a resolver may call them again. */
+import type { Division } from "../../values/value.ts";
+import { divideOutput, restorePublicNewlines } from "./divide-output.ts";
 import { JinjaError, type JinjaLocation } from "./jinja-error.ts";
 import { Marker } from "./python/marker.ts";
 import { toText } from "./python/to-text.ts";
 import { omit, type PythonObject, type Scalar, type Value } from "./python/value.ts";
 import { finalize, type JinjaData } from "./runtime/output.ts";
-import { limitEvaluation, render, type VariableResolver } from "./runtime/render.ts";
+import {
+  limitEvaluation,
+  listOutput,
+  type RenderRequest,
+  render,
+  type VariableResolver,
+} from "./runtime/render.ts";
 import { type FileReader, SearchPath } from "./runtime/search-path.ts";
 import { unknownOrigin } from "./syntax/parse-string.ts";
-import { defaultSyntax, type SyntaxOptions } from "./syntax/syntax-options.ts";
+import { defaultSyntax, isTemplate, type SyntaxOptions } from "./syntax/syntax-options.ts";
 import { type TemplateScan, TemplateScanner } from "./template-scanner.ts";
 
 /** The value of a variable. */
@@ -57,15 +65,39 @@ function renderString(source: string, options: JinjaOptions): Value {
  * @throws {JinjaError} if the template cannot be read or rendered
  */
 export function renderTemplateFile(path: string, options: JinjaOptions): string {
+  return limitEvaluation({ file: path, line: 1 }, () =>
+    toText(finalize(render(readRequest(path, options))) ?? ""),
+  );
+}
+
+function readRequest(path: string, options: JinjaOptions): RenderRequest {
   const origin = { file: path, line: 1 };
-  return limitEvaluation(origin, () => {
-    const searchPath = SearchPath.forTemplate(path, options.searchPath, options.readFile);
-    const source = searchPath.readMain(path).text;
-    const syntax = getSyntax(options, origin);
-    return toText(
-      finalize(render({ source, form: "file", origin, syntax, variables: options.variables, searchPath })) ??
-        "",
-    );
+  const searchPath = SearchPath.forTemplate(path, options.searchPath, options.readFile);
+  const source = searchPath.readMain(path).text;
+  const syntax = getSyntax(options, origin);
+  return { source, form: "file", origin, syntax, variables: options.variables, searchPath };
+}
+
+/**
+ * Divides the result of {@link renderTemplateFile} into public text and secrets.
+ *
+ * @param publicVariables resolves the same variables, with a marker of the kind `sensitive` for each secret
+ * @returns undefined if a statement such as `if` or `for` depends on a secret
+ * @throws {JinjaError} if a limit is exceeded
+ */
+export function divideTemplateFile(
+  path: string,
+  options: JinjaOptions,
+  publicVariables: VariableResolver,
+): Division | undefined {
+  return limitEvaluation({ file: path, line: 1 }, () => {
+    const request = readRequest(path, options);
+    if (!isTemplate(request.source, request.syntax)) return [request.source];
+    const publicOutput = listOutput({ ...request, variables: publicVariables });
+    if (publicOutput instanceof Marker) return undefined;
+    const output = listOutput(request);
+    const division = output instanceof Marker ? undefined : divideOutput(output, publicOutput);
+    return division && restorePublicNewlines(division, request.source);
   });
 }
 

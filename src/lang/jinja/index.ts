@@ -5,6 +5,7 @@
  * or a `LazyMapping`. Strings in variables are data, and are never evaluated as templates.
  */
 export {
+  divideTemplateFile,
   evaluateString,
   evaluateVariable,
   type JinjaOptions,

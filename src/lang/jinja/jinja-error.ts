@@ -12,8 +12,10 @@ export interface JinjaLocation {
  * - `limit`: the template needs too much time or memory.
  * - `file`: a file is missing, unreadable or outside the search path.
  * - `invalid`: an operation failed, as it would in Ansible.
+ * - `sensitive`: a secret was withheld in order to find the public parts of the result. Users never see this kind.
  */
-export type JinjaErrorKind = "syntax" | "undefined" | "unsupported" | "limit" | "file" | "invalid";
+export type JinjaErrorKind =
+  "syntax" | "undefined" | "unsupported" | "limit" | "file" | "invalid" | "sensitive";
 
 /** An error in a template. The message never contains the value of a variable. */
 export class JinjaError extends Error {

@@ -61,7 +61,7 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     "old\n",
     0o644,
     'source = sensitive("ROOT/source")',
-    ["~ content (sensitive): 1 line -> 1 line, 1 added, 1 removed"],
+    ["~ content (sensitive) changes; see -show-sensitive"],
   ],
   [
     "a file that only its owner can read",
@@ -90,14 +90,14 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     "a\n",
     0o644,
     'content = sensitive("a\\nb\\n")',
-    ["~ content (sensitive): 1 line -> 2 lines, 1 added, 0 removed"],
+    ["~ content (sensitive) changes; see -show-sensitive"],
   ],
   [
     "sensitive content in a private file",
     "x\ny\nz\n",
     0o600,
     'content = sensitive("a\\nb\\n")',
-    ["~ content (sensitive): 6 bytes, 3 lines -> 2 lines"],
+    ["~ content (sensitive) changes; see -show-sensitive"],
   ],
   [
     "a write-only secret",

@@ -75,10 +75,10 @@ export function createLocalCircuit(
       renderPlan(await plan(steps, mode), { ...plainStyle, format: "circuits" }).replaceAll(root, "ROOT"),
     diagnostics: (steps: string) => withRun(steps, "normal", ({ diagnostics }) => diagnostics),
     drift: async (steps: string) => requirePlan(await detectDrift(options(steps))),
-    /** Returns the plan that `-show-private` displays. */
-    async reveal(steps: string, hidden: Plan) {
+    /** Returns the plan that `-show-private` or `-show-sensitive` displays. */
+    async reveal(steps: string, hidden: Plan, showsSensitive = false) {
       const project = options(steps);
-      return (await revealPrivateFiles(hidden, project, project.provider)).plan;
+      return (await revealPrivateFiles(hidden, project, project.provider, showsSensitive)).plan;
     },
     apply: (steps: string, mode: Plan["mode"] = "normal") =>
       withRun(steps, mode, async (run, record) => {

@@ -3,10 +3,10 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { changesHost } from "../../../engine/json/index.ts";
 import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { getInlineText } from "../../../revision/inline-text.ts";
-import { isUnknown, stringValue, type Value } from "../../../values/value.ts";
+import { isUnknown, type Value } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { getEntries, knownAfterApply } from "../value-lines.ts";
-import { describeHiding, describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
+import { describeHiding, formatContentSize, sensitiveChange } from "./hidden-content-summary.ts";
 import { asString, hasHiddenValue, nullToUndefined, renderTextChange, textLines } from "./setting-lines.ts";
 import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
 
@@ -36,9 +36,7 @@ export function renderContentDiff(change: PlannedChange, before: Value): PlanOut
   if (now === undefined) return summarize(newHash && isUnknown(newHash) ? knownAfterApply : "changes");
   // The hash is sensitive whenever one of its inputs is.
   if (["sha256", "content", "content_base64"].flatMap(get).some(hasHiddenValue))
-    return summarize(
-      old === undefined ? "(sensitive) changes" : describeSensitiveChange(stringValue(old), stringValue(now)),
-    );
+    return summarize(sensitiveChange);
   if (parsePlaceholderSize(now)) {
     const found = contents?.before ?? old;
     const size = found === undefined ? "" : `${formatContentSize(found)} `;

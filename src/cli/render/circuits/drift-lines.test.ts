@@ -61,12 +61,7 @@ test.each([[[]], [many]])("hides the length of a private element: case %#", (oth
 const secret = (text: string) => withMark(stringValue(text), "sensitive");
 
 test.each([
-  [
-    "content",
-    secret("a\n"),
-    secret("a\nb\n"),
-    "~ content (sensitive): 1 line -> 2 lines, 1 added, 0 removed",
-  ],
+  ["content", secret("a\n"), secret("a\nb\n"), "~ content (sensitive) changes; see -show-sensitive"],
   ["content", secret("a"), secret("bc"), "~ content: expected (sensitive value), found (sensitive value)"],
   ["secret_intact", boolValue(true), boolValue(false), "~ secret_content (sensitive) differs on the host"],
 ])("reveals no more about a secret than a plan does: %s, case %#", (name, before, after, text) => {

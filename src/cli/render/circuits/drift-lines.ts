@@ -116,7 +116,8 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
   // value.
   const legend = rest.length > 0 ? "(- expected, + found)" : "(expected -> found)";
   if (first === undefined) return [];
-  return [[before, after].some(hasHiddenValue) ? first : { ...first, note: { text: legend } }, ...rest];
+  const isSummary = rest.length === 0 && [before, after].some(hasHiddenValue);
+  return [isSummary ? first : { ...first, note: { text: legend } }, ...rest];
 }
 
 /** Converts a list to a text with a line per element, so that a diff names only the missing and extra elements. */
@@ -127,7 +128,7 @@ const toLines = (value: Value | undefined): Value | undefined =>
 
 /**
  * Formats a value on one line. Returns undefined for long lists and multi-line strings, including sensitive ones, which
- * the caller shows as a diff or a line count instead.
+ * the caller shows as a diff or a summary instead.
  */
 function formatInlineValue(value: Value | undefined): string | undefined {
   if (value === undefined) return "nothing";

@@ -1,12 +1,8 @@
-/**
- * @module Summarizes file content that cannot be displayed, such as a secret. The summary gives only the size and the
- * number of added and removed lines.
- */
+/** @module Summarizes content that cannot be displayed, such as a secret or a private file. */
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { isPrivatePlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { formatCount } from "../format-count.ts";
-import { textDiff } from "../text-diff.ts";
 import { knownAfterApply } from "../value-lines.ts";
 
 /** Formats the size of a string, such as `120 bytes` or `4 lines`. */
@@ -24,21 +20,12 @@ export const describeHiding = (placeholder: string): string =>
 
 export const privateReason = "the file is not world-readable; see plan -show-private";
 
-/**
- * Describes a change to a sensitive value without revealing it, such as `(sensitive): 4 lines -> 5 lines, 2 added, 1
- * removed`.
- */
+/** The description of a changed secret. Its size and its number of lines would help an attacker to guess it. */
+export const sensitiveChange = "(sensitive) changes; see -show-sensitive";
+
+/** Describes a change to a sensitive value without revealing anything about it. */
 export function describeSensitiveChange(before: Value | undefined, after: Value | undefined): string {
-  const [old, now] = [before?.data, after?.data];
   if (after !== undefined && isUnknown(after)) return `(sensitive) -> ${knownAfterApply}`;
   if (before === undefined) return "(sensitive) is added";
-  if (after === undefined) return "(sensitive) is removed";
-  // The size of a single-line value is not shown, because it would help an attacker to guess a password.
-  const isText =
-    typeof old === "string" && typeof now === "string" && (old.includes("\n") || now.includes("\n"));
-  if (!isText) return "(sensitive) changes";
-  const lines = [old, now].some(parsePlaceholderSize) ? undefined : textDiff(old, now, 0);
-  if (lines === undefined) return `(sensitive): ${formatContentSize(old)} -> ${formatContentSize(now)}`;
-  const [added, removed] = ["+", "-"].map((mark) => lines.filter((each) => each.mark === mark).length);
-  return `(sensitive): ${formatContentSize(old)} -> ${formatContentSize(now)}, ${added} added, ${removed} removed`;
+  return after === undefined ? "(sensitive) is removed" : sensitiveChange;
 }

@@ -19,7 +19,7 @@ import { getPath, rebuild } from "../../../values/nested-values.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
 import { writeOnlySettings } from "../../../values/schema/attribute-flags.ts";
 import type { AttributeSchema } from "../../../values/schema/schema.ts";
-import { isNull, isUnknown, type Value } from "../../../values/value.ts";
+import { isNull, isUnknown, stringValue, type Value } from "../../../values/value.ts";
 import { renderFileDiffs } from "../file-diff-lines.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { scriptSettings } from "../step-descriptions.ts";
@@ -27,6 +27,7 @@ import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
 import { renderContentDiff, withheldLine } from "./content-diff.ts";
 import { differenceLines, findRevertedDifferences } from "./drift-descriptions.ts";
+import { maskText } from "./masked-text.ts";
 import { renderRelease } from "./released-setting-lines.ts";
 import {
   asString,
@@ -298,6 +299,7 @@ function layOutJson(
   before: Value | undefined,
   after: Value | undefined,
 ): readonly [Value | undefined, Value | undefined] {
+  if ([before, after].some(hasHiddenValue)) return [before, after];
   if (![before, after].some((value) => typeof value?.data === "string" && /^[[{].*\n?$/.test(value.data)))
     return [before, after];
   const pretty = [prettyPrintJson(before), prettyPrintJson(after)] as const;
@@ -347,7 +349,9 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanO
     .filter(({ intact }) => nullToUndefined(getEntries(change.after).get(intact))?.data)
     .map(({ name }) => `${name} (sensitive)`);
   const long: PlanOutputLine[] = [];
-  for (const [name, value] of values) {
+  for (const [name, configured] of values) {
+    const masked = maskText(configured);
+    const value = masked === undefined ? configured : stringValue(masked);
     const text = asString(value);
     if (hasHiddenValue(value)) short.push(`${name} (sensitive)`);
     else if (isMultiLineText(text))

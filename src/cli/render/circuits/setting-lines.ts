@@ -7,12 +7,13 @@ import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import { isElements } from "../../../values/nested-values.ts";
-import { isNull, isUnknown, type Value } from "../../../values/value.ts";
+import { isNull, isUnknown, stringValue, type Value } from "../../../values/value.ts";
 import { isHiddenLine, line, type PlanOutputLine } from "../plan-line.ts";
 import { textDiff } from "../text-diff.ts";
 import { diffLines } from "../value-diff.ts";
 import { defaultFormatter, getEntries, isMultiLine, knownAfterApply } from "../value-lines.ts";
 import { describeHiding, describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
+import { maskChange } from "./masked-text.ts";
 
 /**
  * Returns the lines that show a change to one setting.
@@ -28,8 +29,12 @@ export function settingLines(
   type?: string,
 ): PlanOutputLine[] {
   const [before, after] = [nullToUndefined(old), nullToUndefined(now)];
-  if (hasHiddenValue(before) || hasHiddenValue(after))
-    return [line(0, "~", `${name} ${describeSensitiveChange(before, after)}`)];
+  if (hasHiddenValue(before) || hasHiddenValue(after)) {
+    const masked = before && after && maskChange(before, after);
+    if (masked === undefined || masked[0] === masked[1])
+      return [line(0, "~", `${name} ${describeSensitiveChange(before, after)}`)];
+    return settingLines(name, stringValue(masked[0]), stringValue(masked[1]), isOnlyChange, type);
+  }
   const [oldText, newText] = [asString(before), asString(after)];
   const isHiddenText = isContentPlaceholder(before) && (after?.type.kind ?? "string") === "string";
   if (isMultiLineText(oldText) || isMultiLineText(newText) || isHiddenText) {

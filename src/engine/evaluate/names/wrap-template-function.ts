@@ -43,6 +43,7 @@ export function wrapTemplateFunction(definition: ProviderFunction, directory: st
     params: definition.params.map((parameter) => ({ ...parameter, ...handlesValues })),
     variadic: { ...definition.variadic!, ...handlesValues },
     returnType: dynamicType,
+    divide: (args) => definition.divideTemplate?.(args, directory),
     call(args) {
       const properties = inspect(args);
       const marks = [...properties].filter((property) => property !== "unknown");

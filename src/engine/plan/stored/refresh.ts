@@ -40,6 +40,7 @@ import { type EventSink, now } from "../../event.ts";
 import { getEventId } from "../../event-object-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
+import { loadDivisions, withoutStoredDivisions } from "../../state/stored-divisions.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
 import { blameHost } from "../failed-hosts.ts";
 import { createHostLimiter, type HostConcurrencyLimiter } from "../host-limiter.ts";
@@ -226,6 +227,7 @@ export function loadStoredInstance(
   const [mode, storedMode] = [logins.findDriftMode(address, stored.key), getDriftMode(object)];
   // The plan can still repair what a read has held, but it cannot hold an object that the read has dropped.
   const driftMode = mode !== "unknown" ? mode : storedMode === "enabled" ? "warn" : undefined;
+  const marks = storedMarks(type.schema, findSensitivePaths(type, object), stored.sensitivePaths);
   return {
     ...(driftMode && driftMode !== storedMode && { driftMode }),
     subject,
@@ -235,8 +237,8 @@ export function loadStoredInstance(
     stored,
     before: object,
     object,
-    private: stored.private,
-    marks: storedMarks(type.schema, findSensitivePaths(type, object), stored.sensitivePaths),
+    private: withoutStoredDivisions(stored.private),
+    marks: loadDivisions({ schema: type.schema, object, private: stored.private, marks }),
     login: usesOldAddress ? undefined : configured,
     movedFrom: usesOldAddress ? undefined : from,
     unread: subject.role !== "handler",

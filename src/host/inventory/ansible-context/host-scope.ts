@@ -24,6 +24,7 @@ import {
   loginVariables,
   playHostVariables,
 } from "./variable-names.ts";
+import { withheldSecret } from "./withhold-secrets.ts";
 
 /** The arguments of one call of `jinja` or `jinja_value`. */
 export interface TemplateInputs {
@@ -229,6 +230,7 @@ export class HostScope {
   }
 
   #convert(value: Plain, orders = this.#hostOrders, hasFloats = false): JinjaValue {
+    if (value === withheldSecret) return new JinjaMarker("sensitive", "The value is sensitive.");
     if (hasFloats && isWholeFloat(value)) return Number(value);
     if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : value;
     if (Array.isArray(value)) return value.map((item) => this.#convert(item, orders, hasFloats));

@@ -1,6 +1,7 @@
 /** @module Implements the string functions for changing case, trimming, splitting, joining and replacing. */
 
 import { iterateCharacters } from "../../../diagnostics/grapheme-clusters.ts";
+import { divideString } from "../../../values/secrets/division.ts";
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
 import { boolValue, listValue, stringValue, Unknown, unknownValue } from "../../../values/value.ts";
 import { leadingWhiteSpace, trimEnd } from "../../hcl/scan/characters.ts";
@@ -14,6 +15,7 @@ import {
   stringArgument,
   stringFunction,
 } from "./arguments.ts";
+import { divideJoined, divideTrimmed } from "./divide-strings.ts";
 import { lower, title, upper } from "./letter-case.ts";
 
 function trimSet(value: string, cutset: string): string {
@@ -25,6 +27,8 @@ function trimSet(value: string, cutset: string): string {
   while (end > start && cut.has(points[end - 1]!)) end--;
   return points.slice(start, end).join("");
 }
+
+const trimStart = (value: string): string => value.slice(leadingWhiteSpace(value));
 
 function chomp(value: string): string {
   let end = value.length;
@@ -84,7 +88,10 @@ export const stringFunctions: readonly EagerFunction[] = [
   stringFunction("upper", ["str"], upper),
   stringFunction("lower", ["str"], lower),
   stringFunction("title", ["str"], title),
-  stringFunction("trimspace", ["str"], (value) => trimEnd(value.slice(leadingWhiteSpace(value)))),
+  {
+    ...stringFunction("trimspace", ["str"], (value) => trimEnd(trimStart(value))),
+    divide: ([value]) => divideTrimmed(value!, trimEnd, trimStart),
+  },
   stringFunction("trim", ["str", "cutset"], trimSet),
   stringFunction("trimprefix", ["str", "prefix"], (value, prefix) =>
     value.startsWith(prefix) ? value.slice(prefix.length) : value,
@@ -92,7 +99,7 @@ export const stringFunctions: readonly EagerFunction[] = [
   stringFunction("trimsuffix", ["str", "suffix"], (value, suffix) =>
     value.endsWith(suffix) ? value.slice(0, value.length - suffix.length) : value,
   ),
-  stringFunction("chomp", ["str"], chomp),
+  { ...stringFunction("chomp", ["str"], chomp), divide: ([value]) => divideTrimmed(value!, chomp) },
   stringFunction("strrev", ["str"], (value) => [...iterateCharacters(value)].reverse().join("")),
   startswith,
   stringPredicate("endswith", "suffix", (value, suffix) => value.endsWith(suffix)),
@@ -121,6 +128,10 @@ export const stringFunctions: readonly EagerFunction[] = [
       const spaces = integerArgument(spacesValue, 0, 0, 10_000);
       return typeof spaces === "object" ? spaces : stringValue(indent(spaces, stringArgument(value)));
     },
+    divide: ([spaces, value]) =>
+      spaces!.marks?.size
+        ? undefined
+        : divideString(value!).map((part) => indent(Number(spaces!.data), part)),
   },
   {
     name: "split",
@@ -152,6 +163,7 @@ export const stringFunctions: readonly EagerFunction[] = [
       }
       return stringValue(parts.join(stringArgument(separator)));
     },
+    divide: divideJoined,
   },
   {
     name: "replace",

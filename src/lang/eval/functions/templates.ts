@@ -3,6 +3,8 @@
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { isIdentifier } from "../../../values/lexical-rules.ts";
+import { markEntries } from "../../../values/marks.ts";
+import { divideString } from "../../../values/secrets/division.ts";
 import { dynamicType, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
 import { parseTemplate } from "../../hcl/parse/parse.ts";
@@ -53,6 +55,12 @@ export function templateFunctions(
     // call.
     return functionError(`templates are nested more than ${maximumTemplateDepth} levels deep`, 0);
   };
+  const renderFile: EagerFunction["call"] = ([path, variables]) => {
+    const content = readText(baseDirectory, stringArgument(path));
+    return typeof content === "string"
+      ? render(new SourceFile(stringArgument(path), content), variables!)
+      : content;
+  };
   return [
     {
       // As in OpenTofu, the result of `templatefile` is sensitive if any variable is. The result of `templatestring` is
@@ -60,11 +68,12 @@ export function templateFunctions(
       name: "templatefile",
       params: [parameter("path", stringType), parameter("vars", dynamicType, { allowUnknown: "inside" })],
       returnType: dynamicType,
-      call: ([path, variables]) => {
-        const content = readText(baseDirectory, stringArgument(path));
-        return typeof content === "string"
-          ? render(new SourceFile(stringArgument(path), content), variables!)
-          : content;
+      call: renderFile,
+      // Marks can change the result, as with `issensitive`, so only this second rendering has them.
+      divide([path, variables]) {
+        if (path!.marks?.size) return undefined;
+        const result = renderFile([path!, markEntries(variables!)]);
+        return isFunctionError(result) ? undefined : divideString(result);
       },
     },
     {

@@ -8,6 +8,7 @@ import { getOwnAttribute } from "../python/members.ts";
 import {
   asMapping,
   asString,
+  carry,
   createDict,
   createTuple,
   type Dict,
@@ -97,7 +98,7 @@ export const dictFilters: BuiltinTable = {
     listEntries(asMapping(value)).map(([key, item]) =>
       createDict([
         [keyName, key],
-        [valueName, use(item)],
+        [valueName, carry(item)],
       ]),
     ),
   ),
@@ -107,7 +108,7 @@ export const dictFilters: BuiltinTable = {
       if (by !== "key" && by !== "value") fail('A dictionary can be sorted only by "key" or "value".');
       const needsOrder = by === "value" || !(isTruthy(caseSensitive) || hasDistinctKeys(asMapping(value)));
       const pairs = listEntries(asMapping(value), needsOrder).map(([key, item]) =>
-        createTuple([key, use(item)]),
+        createTuple([key, carry(item)]),
       );
       return sortBy(pairs, createKeyGetter(by === "key" ? 0n : 1n, caseSensitive), isTruthy(reverse));
     },

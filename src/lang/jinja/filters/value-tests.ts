@@ -1,7 +1,7 @@
 /** @module The tests of types, comparisons and task results. */
 import { compare, contains, isEqual } from "../python/compare.ts";
 import { type BuiltinTable, defineBuiltin, noKeywords } from "../python/define-builtin.ts";
-import { failUnsupported, isUndefined } from "../python/marker.ts";
+import { failUnsupported, isSensitive, isUndefined } from "../python/marker.ts";
 import { calculate } from "../python/operators.ts";
 import { stringMethods } from "../python/string-methods.ts";
 import { toText } from "../python/to-text.ts";
@@ -30,7 +30,8 @@ const binary = (test: (a: Value, b: Value) => boolean): Builtin => defineBuiltin
 const alias = (names: string, test: Builtin): BuiltinTable =>
   Object.fromEntries(names.split(" ").map((name) => [name, test]));
 
-const isDefined = (value: Value): boolean => !isUndefined(value) && use(value) !== emptyUndefined;
+const isDefined = (value: Value): boolean =>
+  isSensitive(value) || (!isUndefined(value) && use(value) !== emptyUndefined);
 const isCollection = (value: Value): boolean =>
   typeof value === "string" || Array.isArray(value) || isMapping(value) || value === emptyUndefined;
 const hasFlag = (result: Value, name: string): boolean => isTruthy(getEntry(asMapping(result), name) ?? null);

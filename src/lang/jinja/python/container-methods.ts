@@ -7,6 +7,7 @@ import {
   asIndex,
   asMapping,
   type Builtin,
+  carry,
   createDict,
   createTuple,
   type Dict,
@@ -101,7 +102,7 @@ export const dictMethods: BuiltinTable = {
     return value === undefined ? fallback : value;
   }),
   items: defineBuiltin("self", (self) =>
-    listEntries(asMapping(self)).map(([key, value]) => createTuple([key, use(value)])),
+    listEntries(asMapping(self)).map(([key, value]) => createTuple([key, carry(value)])),
   ),
   keys: defineBuiltin("self", (self) => listKeys(asMapping(self))),
   pop: defineBuiltin("self key default?", (self, key, fallback?: Value) => {
@@ -122,7 +123,7 @@ export const dictMethods: BuiltinTable = {
     for (const [key, value] of collectEntries(args, keywords)) setEntry(dict, key, value);
     return null;
   },
-  values: defineBuiltin("self", (self) => listEntries(asMapping(self)).map(([, value]) => use(value))),
+  values: defineBuiltin("self", (self) => listEntries(asMapping(self)).map(([, value]) => carry(value))),
 };
 
 /** The names of the methods that modify a list or a dictionary. */

@@ -45,6 +45,10 @@ export function capture<T>(operation: () => T): T | Marker {
 /** Returns whether a value is undefined, as opposed to defined or failed. */
 export const isUndefined = (value: unknown): boolean => value instanceof Marker && value.kind === "undefined";
 
+/** Returns whether a value stands for a withheld secret, or was computed from one. */
+export const isSensitive = (value: unknown): value is Marker =>
+  value instanceof Marker && value.kind === "sensitive";
+
 /** Converts a stack overflow or a failed allocation to a marker, and returns any other error unchanged. */
 export const toMarker = (error: unknown): unknown =>
   error instanceof RangeError

@@ -1,6 +1,6 @@
 /** @module The Python values that templates work with. An `int` is a `bigint`, and a `float` is a `number`. */
 import { reserveList, spend, stepCost } from "./budget.ts";
-import { fail, Marker } from "./marker.ts";
+import { fail, isSensitive, Marker } from "./marker.ts";
 
 export type Scalar = null | boolean | bigint | number | string;
 export type Dict = Map<Scalar, Value>;
@@ -76,6 +76,9 @@ export function use<T extends Value>(value: T): Exclude<T, Marker> {
   if (value instanceof Marker) throw value;
   return value as Exclude<T, Marker>;
 }
+
+/** Like {@link use}, for an item that is only moved to another container. A withheld secret is moved too. */
+export const carry = (value: Value): Value => (isSensitive(value) ? value : use(value));
 
 /** Returns the name of a value's Python type. It throws a marker. */
 export function getTypeName(value: Value): string {

@@ -21,9 +21,15 @@ export type JinjaData = Scalar | JinjaData[] | Map<Scalar, JinjaData>;
 export function concatenate(output: readonly Value[]): Value {
   const values = output.filter((value) => value !== null);
   if (values.length <= 1) return values[0] ?? null;
-  const toPart = (value: Value) => (value === emptyUndefined ? "" : toText(finalize(value)));
-  return capture(() => joinStrings(values.filter((value) => value !== omit).map(toPart)));
+  return capture(() => joinStrings(values.map(formatOutput)));
 }
+
+/**
+ * Converts one of several output values to text.
+ * @throws {Marker} the first marker in the value
+ */
+export const formatOutput = (value: Value): string =>
+  value === null || value === omit || value === emptyUndefined ? "" : toText(finalize(value));
 
 /**
  * Converts a result to plain data, and removes `omit` from its lists and dictionaries.
@@ -52,7 +58,7 @@ export function restoreNewlines(result: Value, source: string, newline: string):
   return result + newline.repeat(Math.max(countFinalNewlines(source) - countFinalNewlines(result), 0));
 }
 
-function countFinalNewlines(text: string): number {
+export function countFinalNewlines(text: string): number {
   let count = 0;
   while (text[text.length - 1 - count] === "\n") count++;
   return count;

@@ -55,13 +55,19 @@ export function limitEvaluation<T>(origin: JinjaLocation, run: () => T): T {
 
 /** Renders a template to a value of any type. If the template fails, the result is a marker. */
 export function render(request: RenderRequest): Value {
-  const { source, form } = request;
+  const { source } = request;
   spend(8 * stepCost + source.length / 16);
   if (!isTemplate(source, request.syntax)) return source;
-  const { syntax, body, origin } = readHeader(source, request.syntax, request.origin);
-  const template = getTemplate(body, { origin, syntax, literalBackslashes: form === "string" });
-  const result = capture(() => concatenate(new TemplateRun(request, syntax).execute(template)));
+  const output = listOutput(request);
+  const result = output instanceof Marker ? output : concatenate(output);
   return restoreNewlines(result, source, request.syntax.newline_sequence);
+}
+
+/** Runs a template, and returns the values that it outputs, or a marker if it fails. */
+export function listOutput(request: RenderRequest): readonly Value[] | Marker {
+  const { syntax, body, origin } = readHeader(request.source, request.syntax, request.origin);
+  const template = getTemplate(body, { origin, syntax, literalBackslashes: request.form === "string" });
+  return capture(() => new TemplateRun(request, syntax).execute(template));
 }
 
 /** Thrown to start a run again. Rendering has no side effects, so this is invisible to the template. */

@@ -1,7 +1,7 @@
 /** @module Runs the statements of a template, with the effects of the Python code that Jinja2 generates for them. */
 import { failLimit, spend, stepCost } from "../python/budget.ts";
 import { wrapOutput } from "../python/literal-containers.ts";
-import { fail, isUndefined, Marker, toMarker } from "../python/marker.ts";
+import { fail, isSensitive, isUndefined, Marker, toMarker } from "../python/marker.ts";
 import { asString, failType, isTruthy, PythonObject, type Value } from "../python/value.ts";
 import { capturedName, type Expression, type Statement } from "../syntax/syntax-tree.ts";
 import { evaluate } from "./evaluate.ts";
@@ -70,7 +70,7 @@ function runStatement(node: Statement, scope: Scope, output: Value[]): void {
       if (!scope.base) output.push(node.text);
       break;
     case "output":
-      if (!scope.base) output.push(wrapOutput(evaluate(node.expression, scope)));
+      if (!scope.base) output.push(wrapOutput(evaluateValue(node.expression, scope)));
       break;
     case "if": {
       const branch = node.branches.find(({ condition }) => isTruthy(evaluate(condition, scope)));
@@ -119,6 +119,16 @@ function runStatement(node: Statement, scope: Scope, output: Value[]): void {
   }
 }
 
+/** Evaluates an expression that is output or assigned. If it uses a withheld secret, its value is a secret too. */
+function evaluateValue(expression: Expression, scope: Scope): Value {
+  try {
+    return evaluate(expression, scope);
+  } catch (error) {
+    if (isSensitive(error)) return error;
+    throw error;
+  }
+}
+
 function runLoop(node: StatementOf<"for">, items: Value, depth: number, scope: Scope, output: Value[]): void {
   const accepts = (item: Value): boolean => {
     if (!node.condition) return true;
@@ -151,7 +161,7 @@ function renderLoop(node: StatementOf<"for">, items: Value, depth: number, scope
 function runSet({ target, attribute, value, body, line }: StatementOf<"set">, scope: Scope): void {
   const inner = body && scope.enter(body);
   if (inner) inner.base = undefined;
-  const result = inner ? filterOutput(value, inner) : evaluate(value, scope);
+  const result = inner ? filterOutput(value, inner) : evaluateValue(value, scope);
   if (attribute === undefined) scope.assign(target, result);
   else {
     const namespace = evaluate({ kind: "name", name: String(target), line }, scope);
