@@ -36,7 +36,7 @@ export async function withSessions<T>(
   callback: (open: CommandSshSessions) => Promise<T>,
 ): Promise<T> {
   const sessions = createSessionPool({ ...createWarningHandler(report), ...pool });
-  const provider = createProvider({ sessions });
+  const provider = createProvider({ sessions, keepsUnmasked: terminal.showsSensitive === true });
   const forceStop = new AbortController();
   const interrupts = listenForInterrupts(terminal, async () => {
     forceStop.abort();

@@ -3,6 +3,7 @@
 import { setMaxListeners } from "node:events";
 import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.ts";
 import { DisplayableError } from "../diagnostics/internal-error.ts";
+import { mask } from "../diagnostics/program-output.ts";
 import { getSshBlock, providerBlock } from "../host/login/index.ts";
 import type { CopyReport } from "../host/shell/copies/copy-reports.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
@@ -49,7 +50,7 @@ import { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { maskRequest } from "./hosts/mask-request.ts";
-import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
+import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
 import { finishHolds, recordFailure } from "./network/finish-holds.ts";
@@ -118,6 +119,8 @@ export interface ProviderOptions {
   readonly engine?: ProviderContext["engine"];
   /** Returns whether an external engine that plans without a refresh is applying. By default, it returns `no`. */
   readonly getApplyPhase?: () => ApplyPhase;
+  /** Whether masked diagnostics keep their original detail for `-show-sensitive`. Defaults to false. */
+  readonly keepsUnmasked?: boolean;
 }
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
@@ -128,6 +131,7 @@ export function createProvider({
   problems = [],
   engine = "embedded",
   getApplyPhase,
+  keepsUnmasked = false,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -167,7 +171,7 @@ export function createProvider({
   };
   const storedGroups = new StoredGroups();
   const upgradeState = createStateUpgrader();
-  const secrets = createSecretMasker(sessions, engine !== "embedded");
+  const secrets = createSecretMasker(sessions, engine !== "embedded", keepsUnmasked);
   const validate = (schema: BlockSchema, config: Value, diagnostics: readonly Diagnostic[]) =>
     maskRequest(secrets, schema, [[config]]).response({ diagnostics }).diagnostics;
   /**

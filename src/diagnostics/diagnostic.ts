@@ -8,6 +8,7 @@ import type { FailureCause } from "./failure-cause.ts";
 import { formatHostList } from "./name-list.ts";
 import { quoted } from "./quote-names.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
+import type { UnmaskedDetail } from "./unmasked-detail.ts";
 
 export type Severity = "error" | "warning";
 
@@ -25,6 +26,8 @@ export interface Diagnostic {
    * The cause and the next step, in complete sentences. It may span several lines and never contains a sensitive value.
    */
   readonly detail: string;
+  /** The detail before it was masked. It exists only with `-show-sensitive`, and only {@link revealDetail} reads it. */
+  readonly unmasked?: UnmaskedDetail;
   /**
    * An alternative `detail` text that quotes no configuration values. It is shown when Conn3x cannot determine which
    * values are sensitive.
@@ -121,6 +124,10 @@ export const maskShortReason = (diagnostic: Diagnostic, mask: (text: string) => 
   diagnostic.shortReason === undefined
     ? diagnostic
     : { ...diagnostic, shortReason: mask(diagnostic.shortReason) };
+
+/** Returns a diagnostic with its unmasked detail, if it has one. The result must only be printed. */
+export const revealDetail = (diagnostic: Diagnostic): Diagnostic =>
+  diagnostic.unmasked ? { ...diagnostic, detail: diagnostic.unmasked.reveal(diagnostic.detail) } : diagnostic;
 
 export const hasErrors = (diagnostics: readonly Diagnostic[]): boolean =>
   diagnostics.some((diagnostic) => diagnostic.severity === "error");

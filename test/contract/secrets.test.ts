@@ -1,4 +1,4 @@
-/** Tests that output from a host is hidden if the step has a sensitive setting. */
+/** Tests that output from a host is shown with its secrets masked. */
 import { readFileSync, symlinkSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readState } from "../../src/engine/state/read-state.ts";
@@ -36,12 +36,12 @@ test.each([
   [
     "a failed validation of sensitive content",
     step('file {\n path = "FILE"\n content = var.pw\n validate = "cat %s >&2; false"\n}'),
-    "failed validation",
+    "did not pass validation",
   ],
   [
     "a failed validation command that contains a secret",
     step('file {\n path = "FILE"\n content = "x"\n validate = "echo ${var.pw} %s >&2; false"\n}'),
-    "failed validation",
+    "did not pass validation",
   ],
   [
     "a wait_for command that times out",
@@ -57,6 +57,71 @@ test.each([
     key === "file" ? undefined : value,
   );
   expect(reported).not.toContain("t0ps3cret");
+});
+
+const validated = (setting: string) =>
+  step(
+    `file {\n path = "FILE"\n mode = "0600"\n ${setting}\n validate = "echo bad words: $(cut -d' ' -f1 %s), $(cut -d' ' -f2 %s) >&2; false"\n}`,
+  );
+
+test.each([
+  [
+    "a misspelled name in a template",
+    validated('content = "proxy_passs ${var.pw}"'),
+    "bad words: proxy_passs, (sensitive value)",
+  ],
+  ["a hash of a secret", validated('content = "key ${sha1(var.pw)}"'), "bad words: key, (sensitive value)"],
+  [
+    "a literal password in write-only content",
+    validated('secret_content = "swordfish ${var.pw}"'),
+    "bad words: (sensitive value), (sensitive value)",
+  ],
+  [
+    "a literal password in a text that is marked as a whole",
+    validated('content = sensitive("swordfish ${var.pw}")'),
+    "bad words: (sensitive value), (sensitive value)",
+  ],
+  [
+    "a part of a secret",
+    step('command { run = "echo rejected $(echo ${var.pw} | cut -c2-); exit 3" }'),
+    "rejected (sensitive value)",
+  ],
+  [
+    "a short secret in a template",
+    step('command { run = "echo pin ${sensitive("731")}; echo rejected; : ${var.pw}; exit 3" }'),
+    "(hidden, because the output may contain a secret)\n  rejected\n",
+  ],
+  [
+    "a short secret in the environment",
+    step(
+      'command {\n run = "echo pin $PIN; echo rejected; exit 3"\n secret_environment = { PIN = "731" }\n}',
+    ),
+    "(hidden, because the output may contain a secret)\n  rejected\n",
+  ],
+])("gives the reason for a failure that quotes %s", async (_, circuit, expected) => {
+  await embedded.apply(circuit.replace("FILE", `${embedded.host.root}/file`), { before });
+  expect(formatDiagnosticEvents(embedded.events)).toContain(expected);
+  expect(formatDiagnosticEvents(embedded.events)).toContain("use -show-sensitive");
+});
+
+test("masks a rotated secret in the output of a check of the restored files", async () => {
+  const path = `${embedded.host.root}/file`;
+  const circuit = (word: string, status: number) => `step "one" {
+    file {
+      path           = "${path}"
+      secret_content = "password=${word}"
+    }
+    notify = [handler.load]
+  }
+  handler "load" {
+    command { run = "echo cannot use $(cut -d= -f2 ${path}); exit ${status}" }
+    restore_on_failure = true
+  }`;
+  await embedded.apply(circuit("swordfish", 0));
+  await embedded.apply(circuit("lanternfish", 1));
+  const reported = formatDiagnosticEvents(embedded.events);
+  expect(reported).toMatch(/The old files failed too.*cannot use \(sensitive value\)/s);
+  expect(reported).not.toContain("fish");
 });
 
 test("X11: hides the output of a handler command that contains a secret", async () => {

@@ -84,7 +84,7 @@ test.each([
 test("does not reveal the secret in the output of a failed validation", async () => {
   const { settings } = await file({ validate: "cat %s >&2; false" });
   const { diagnostics } = await driver().apply(undefined, settings);
-  expect(diagnostics).toMatchObject([{ detail: expect.stringContaining("failed validation") }]);
+  expect(diagnostics).toMatchObject([{ detail: expect.stringContaining("did not pass validation") }]);
   for (const trace of traces) expect(JSON.stringify(diagnostics)).not.toContain(trace);
 });
 

@@ -1,5 +1,5 @@
 /**
- * Checks that `conn3x -engine` hides host output for objects with sensitive values. The engine's plan identifies those
+ * Checks that `conn3x -engine` masks host output for objects with sensitive values. The engine's plan identifies those
  * values.
  */
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -35,14 +35,14 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     }
   }`;
 
-  test("hides the output of a command that uses a sensitive value", async () => {
+  test("masks a sensitive value in the output of a command", async () => {
     expect(await apply(command('"plain"'))).toContain("answer-plain");
     const output = await apply(command("var.secret"));
     expect(output).not.toContain("s3cret");
-    expect(output).toContain("output hidden because");
+    expect(output).toMatch(/answer-\(sensitive value\).* run the command on the host/);
   });
 
-  test("hides the validation output of a file with sensitive content", async () => {
+  test("masks sensitive content in the output of its validation", async () => {
     const output = await apply(`step "checked" {
     file {
       path     = "${site.host.root}/srv/checked"
@@ -51,6 +51,6 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     }
   }`);
     expect(output).not.toContain("s3cret");
-    expect(output).toContain("output of the validation command is hidden");
+    expect(output).toContain("Validation output: (sensitive value)");
   });
 });

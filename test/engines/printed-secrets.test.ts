@@ -31,6 +31,7 @@ afterEach(async () => {
 const content = "content-HUSH-4711";
 const password = "password-HUSH-4712";
 const variable = "variable-HUSH-4713";
+const unmarked = "nobody-KNOWS-4715";
 const input = "input-HUSH-4714";
 
 /**
@@ -63,6 +64,17 @@ resource "conn3x_file" "own" {
   path           = "${host.root}/own"
   secret_content = "${content}"
   validate       = "cat %s >&2; exit 4"
+  ${ssh()}
+}
+variable "unmarked" {
+  default   = "${unmarked}"
+  sensitive = true
+}
+resource "conn3x_file" "private" {
+  path     = "${host.root}/private"
+  mode     = "0600"
+  content  = "token \${var.unmarked}"
+  validate = "echo rejected: $(cat %s) >&2; exit 4"
   ${ssh()}
 }
 resource "conn3x_command" "own" {
@@ -112,6 +124,9 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     // Confirms that the programs ran and that their failures were reported.
     for (const part of ["status 5", "status 6", "File validation failed", "proxy-says-so"])
       expect(shown).toContain(part);
+    // The engine does not tell the provider that this content is sensitive.
+    expect(shown).toContain("rejected: (sensitive value)");
+    expect(shown).not.toContain(unmarked);
     const log = readFileSync(join(workspace.directory, "engine.log"), "utf8");
     expect(log).toContain("conn3x");
     const state = join(workspace.directory, "terraform.tfstate");

@@ -58,7 +58,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       '  step "fails" {\n    command {\n      run = "echo ${var.command} >&2; exit 3"\n    }\n  }\n';
     site.write(circuit(site, failing));
     const failed = await runWithoutLeaks(1, "apply", "-auto-approve");
-    expect(failed.stdout + failed.stderr).toContain("output hidden");
+    expect(failed.stdout + failed.stderr).toMatch(/The output was:\s+\(sensitive value\)/);
     expect(readUnpacked(join(site.directory, "terraform.tfstate"))).toContain(allSecrets.content);
     for (const { name, parentPath } of filesIn(site.directory)) {
       const text = readUnpacked(join(parentPath, name));

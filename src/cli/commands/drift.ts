@@ -1,6 +1,6 @@
 /** @module Implements `conn3x drift`, which reports changes that were made on the hosts since the last apply. */
 
-import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors, revealDetail } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { getPendingWork } from "../../revision/plan-decision.ts";
@@ -145,7 +145,7 @@ function formatDriftJson(
   diagnostics: Plan["diagnostics"],
   urnOf: UrnResolver,
 ): string {
-  const shown: readonly DiagnosticJson[] = diagnostics.map(diagnosticJson);
+  const shown: readonly DiagnosticJson[] = diagnostics.map(revealDetail).map(diagnosticJson);
   const unread = plan?.changes.flatMap(({ unread, host }) => (unread && host !== undefined ? [host] : []));
   const identify = ({ host, circuit, member, address }: PlannedChange) => ({
     host: host ?? null,

@@ -1,6 +1,7 @@
 /** @module Displays a run as human-readable text or as JSON lines. */
 
 import { version } from "../../core/index.ts";
+import { revealDetail } from "../../diagnostics/diagnostic.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
   type ApplyOutcome,
@@ -146,7 +147,7 @@ function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
     terminal.json(lines.progress(subject, action, elapsed, latest)),
   );
   const write: DeduplicatingDiagnosticReporter = (diagnostics) => {
-    for (const diagnostic of diagnostics) terminal.json(lines.diagnostic(diagnostic));
+    for (const diagnostic of diagnostics) terminal.json(lines.diagnostic(revealDetail(diagnostic)));
   };
   const report = createReporter({ report: write }, { each: true });
   terminal.json(lines.version(version));

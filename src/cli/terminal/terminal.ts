@@ -4,7 +4,7 @@ import { createInterface } from "node:readline/promises";
 import { WriteStream } from "node:tty";
 import pico from "picocolors";
 import type { Colors } from "picocolors/types";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, revealDetail } from "../../diagnostics/diagnostic.ts";
 import { getStackTrace } from "../../diagnostics/internal-error.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import { escapeCiCommands, escapeCiCommandsInJson, sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -79,7 +79,7 @@ export function processTerminal(color: boolean, showsSensitive = false): Termina
     interactive: canReadInput(),
     showsSensitive,
     report(diagnostics) {
-      for (const diagnostic of diagnostics) {
+      for (const diagnostic of diagnostics.map(revealDetail)) {
         const width = stdout.columns || plainWidth;
         if (diagnostic.severity === "warning") out(renderDiagnostic(diagnostic, { colors, width }));
         else err(renderDiagnostic(diagnostic, { colors: errorColors, width }, nextHint(diagnostic)));

@@ -10,6 +10,7 @@ import { revealDrift } from "../../revision/hold.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { ChangeRecord } from "../change/change-records.ts";
 import { createProgress, type HostChange } from "../change/host-change.ts";
@@ -74,7 +75,16 @@ export function decodeStep(context: ProviderContext, kind: StepKind, request: Ap
     plannedData: decodePlanned(plannedPrivate),
     listClaims: createClaimLister(step, planned),
     changeRecord: new ChangeRecord(step),
-    progress: createProgress(context, request, hidesOutput),
+    progress: {
+      ...createProgress(context, request, hidesOutput),
+      isPrivateContent(content, { mode }) {
+        // If the content is a setting, it is masked with the other settings of the request.
+        if (hidesOutput) return content === undefined || !collectStrings(planned).includes(content);
+        // In a `.tf` file, the engine does not report that a setting is sensitive.
+        const mayBeUnmarked = context.engine !== "embedded" && request.sensitivePaths === undefined;
+        return mayBeUnmarked && mode !== undefined && (mode & 0o004) === 0;
+      },
+    },
     pathCheck: { paths: [] },
   };
 }

@@ -90,7 +90,7 @@ describe("a service that is down after its start", () => {
     );
   });
 
-  test("is reported without its log if the configuration is sensitive", () => {
-    expect(failure("running", lastRun("ExecMainCode=0"), hideValues).detail).not.toContain("no such port");
+  test("is reported with its log if the configuration is sensitive, because the provider masks it", () => {
+    expect(failure("running", lastRun("ExecMainCode=0"), hideValues).detail).toContain("no such port");
   });
 });

@@ -31,7 +31,7 @@ import { findSession, InstanceFailure, type ProviderContext } from "../provider-
 import { listStores, notifiesRemoteHandler, savesFiles } from "../restore/index.ts";
 import { prepareRevocation, selectOperations } from "../revocation/file-revocation.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
-import { hasSecretForm, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
+import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { warnAboutUnconfirmedChange } from "./abandoned-change.ts";
 import { findGuardedChange, type GuardedStep } from "./find-guarded-change.ts";
@@ -69,12 +69,8 @@ export async function checkGuardedPlan(
   if (decision.action === "none") return [];
   const { prior, config } = request;
   const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
-  const hidesOutput =
-    (request.sensitivePaths?.length ?? 0) > 0 ||
-    hasSecretForm(kind, prior) ||
-    (!isNull(config) && setsWriteOnly(kind, config));
   const check = (ssh: Value | undefined, proposal: Proposal) =>
-    checkProposal(context, kind, ssh, { ...proposal, hidesOutput, mayFollow: request.mayFollow === true });
+    checkProposal(context, kind, ssh, { ...proposal, mayFollow: request.mayFollow === true });
   const checks: Promise<GuardPlanResult>[] = [];
   const mayRemove = stored !== undefined && !request.forgets && endsManagement(decision, planned);
   if (mayRemove && decideStoredRemoval(kind, stored, data, planned).outcome !== "keep") {
@@ -138,7 +134,7 @@ interface Proposal {
   ) => Promise<readonly Operation[] | undefined>;
 }
 
-type ProposalInRun = Proposal & { readonly hidesOutput: boolean; readonly mayFollow: boolean };
+type ProposalInRun = Proposal & { readonly mayFollow: boolean };
 
 async function checkProposal(
   context: ProviderContext,
@@ -165,7 +161,7 @@ async function checkProposal(
 
 async function checkOnHost(
   step: GuardedStep,
-  { instance, isRemoval, object, operate, hidesOutput, mayFollow }: ProposalInRun,
+  { instance, isRemoval, object, operate, mayFollow }: ProposalInRun,
 ): Promise<GuardPlanResult> {
   const { context, session, kind } = step;
   if ((await findGuardedChange(step, object)) === undefined) return nothingToReport;
@@ -197,12 +193,12 @@ async function checkOnHost(
   if (inspected === undefined) {
     if (isConfirmed) return nothingToReport;
     const text = `This step can change ${change.subject}, and the plan cannot determine the result.`;
-    return { diagnostics: [accessWarning({ type: "unverified", text }, change, false, isHeld)] };
+    return { diagnostics: [accessWarning({ type: "unverified", text }, change, isHeld)] };
   }
   const all = listFindings(change, inspected);
   const closed = isNetwork ? all.find(({ type }) => type === "lockout") : undefined;
   if (closed !== undefined && (isConfirmed || object.rollback_timeout !== 0)) {
-    const error = closedLoginError(closed, isConfirmed, hidesOutput);
+    const error = closedLoginError(closed, isConfirmed);
     // Only a step that moves sshd or edits the same file can resolve this. The apply then checks the rules again.
     const mayResolve = (key: string) =>
       key.includes("ssh") || change.paths.some((path) => key.includes(path));
@@ -213,7 +209,7 @@ async function checkOnHost(
   const invalid = findings.filter(({ type }) => type === "invalid");
   const outcome = describeInvalidOutcome(isNetwork, isConfirmed);
   const errors = invalid
-    .map((one) => invalidContentError(one, hidesOutput))
+    .map(invalidContentError)
     .map((error) => markPersistent({ ...error, detail: `${error.detail}\n${outcome}` }));
   if (errors.length > 0) {
     const isLoadedLater = isNetwork && !isConfirmed;
@@ -222,16 +218,16 @@ async function checkOnHost(
   // One lockout usually causes others, such as the loss of sudo for a user who no longer exists.
   const lockout = findings.find(({ type }) => type === "lockout");
   const shown = lockout === undefined ? findings : [lockout];
-  const diagnostics = shown.map((one) => accessWarning(one, change, hidesOutput, isHeld));
+  const diagnostics = shown.map((one) => accessWarning(one, change, isHeld));
   if (!needsSshdRestart(inspected)) return { diagnostics };
   return { diagnostics, besides: { text: ["restarts sshd to test a new login"], removes: [] } };
 }
 
 /** Returns the error for rules that certainly block the login, whichever step, handler or boot loads them. */
-function closedLoginError(finding: GuardFinding, hasHandler: boolean, hidesOutput: boolean): Diagnostic {
+function closedLoginError(finding: GuardFinding, hasHandler: boolean): Diagnostic {
   const optOut = hasHandler ? "" : " To write these rules anyway, set rollback_timeout = 0 in this step.";
   const text = `${finding.text} Accept that port in the file.${optOut}`;
-  return invalidContentError({ ...finding, text }, hidesOutput);
+  return invalidContentError({ ...finding, text });
 }
 
 /** Describes what the apply does with content that its program rejects. */

@@ -1,5 +1,6 @@
 /** @module Converts the findings of guards into diagnostics. */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { markOutput } from "../../diagnostics/program-output.ts";
 import type { GuardFinding, InspectedChange } from "../../resources/index.ts";
 import type { GuardedChange } from "./find-guarded-change.ts";
 
@@ -11,15 +12,9 @@ export const listFindings = (
 
 const maxOutputLines = 10;
 
-/**
- * Returns the error for content that its program rejects.
- *
- * @param hidesOutput whether to omit the program's messages, because they may quote a sensitive value
- */
-export function invalidContentError({ text, output = [] }: GuardFinding, hidesOutput: boolean): Diagnostic {
-  const messages = hidesOutput
-    ? ["(output hidden because the configuration contains sensitive values)"]
-    : output.slice(0, maxOutputLines);
+/** Returns the error for content that its program rejects. */
+export function invalidContentError({ text, output = [] }: GuardFinding): Diagnostic {
+  const messages = output.slice(0, maxOutputLines).map((line) => markOutput(line));
   const detail = [text, ...messages.map((line) => `  ${line}`)].join("\n");
   return errorDiagnostic("guarded-file-rejected", "Invalid system configuration", detail);
 }
@@ -27,19 +22,14 @@ export function invalidContentError({ text, output = [] }: GuardFinding, hidesOu
 /**
  * Returns the plan's warning for a finding of the type `lockout` or `unverified`.
  *
- * @param hidesOutput whether to omit the finding's text, because it may name a sensitive path or port
  * @param isHeld whether the host rolls the change back if a step of the run loads it (rule C27)
  */
 export function accessWarning(
   { type, text }: GuardFinding,
-  { subject, affectsLogin }: Pick<GuardedChange, "subject" | "affectsLogin">,
-  hidesOutput = false,
+  { affectsLogin }: Pick<GuardedChange, "affectsLogin">,
   isHeld = false,
 ): Diagnostic {
-  const problem = hidesOutput
-    ? `This step changes ${subject} in a way that can make the host unreachable. The details are hidden because the configuration contains sensitive values.`
-    : text;
-  const detail = `${problem} ${describeProtection(affectsLogin, isHeld)}`;
+  const detail = `${text} ${describeProtection(affectsLogin, isHeld)}`;
   return type === "lockout"
     ? warningDiagnostic("login-access-removed", "Change removes access for the current login", detail)
     : warningDiagnostic("access-not-verified", "Change may make the host unreachable", detail);

@@ -98,8 +98,7 @@ function modifyAndTest<T>(step: HostChange, change: GuardedChange, modify: () =>
       const result = await modify();
       inspected = { before, after: await inspectObjects(session, change), login };
       const invalid = listFindings(change, inspected).find(({ type }) => type === "invalid");
-      if (invalid !== undefined)
-        throw new InstanceFailure(invalidContentError(invalid, progress.hidesOutput === true));
+      if (invalid !== undefined) throw new InstanceFailure(invalidContentError(invalid));
       if (needsSshdRestart(inspected)) await run("restart sshd", buildSshdRestart(pending.directory));
       return result;
     },

@@ -1,12 +1,14 @@
 /** @module Registers the secrets of a provider request, and masks them in everything that it reports. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { OutputSecrets } from "../../diagnostics/program-output.ts";
 import type { Claim } from "../../model/claim.ts";
 import type { Path } from "../../values/path.ts";
 import type { ReportEntry } from "../../values/report-entry.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse, DeferredError, PlanResponse } from "../provider.ts";
+import { getOutputSecrets } from "./output-secrets.ts";
 import { extractProgressLine } from "./progress-line.ts";
 import type { SecretMasker } from "./secret-masker.ts";
 
@@ -35,10 +37,15 @@ export function maskRequest(
   inputs: readonly SensitiveObject[],
 ): RequestMask {
   const own = inputs.flatMap(([object, paths]) => secrets.register(schema, object, paths));
+  const getSecrets = (): OutputSecrets => {
+    const objects = inputs.map(([object]) => object);
+    const declared = objects.flatMap((object) => secrets.register(schema, object));
+    return getOutputSecrets(objects, own, declared);
+  };
   return {
     response(response, result) {
       if (result !== undefined) secrets.register(schema, result[0], result[1], true);
-      return maskMessages(secrets, own, response);
+      return maskMessages(secrets, own, getSecrets, response);
     },
     progress: (listener) => (progress) => {
       if (!("output" in progress)) return listener(progress);
@@ -49,12 +56,17 @@ export function maskRequest(
   };
 }
 
-function maskMessages<R extends Messages>(secrets: SecretMasker, own: readonly string[], response: R): R {
+function maskMessages<R extends Messages>(
+  secrets: SecretMasker,
+  own: readonly string[],
+  getSecrets: () => OutputSecrets,
+  response: R,
+): R {
   const { diagnostics, decision, deferredErrors, removalErrors, report, copies } = response;
   const hasOtherMessages =
     (decision?.besides ?? deferredErrors ?? removalErrors ?? report ?? copies) !== undefined;
   if (diagnostics.length === 0 && !hasOtherMessages) return response;
-  let masked = { ...response, diagnostics: secrets.hide(diagnostics, own) };
+  let masked = { ...response, diagnostics: secrets.hide(diagnostics, own, getSecrets) };
   if (decision?.besides) {
     const besides = decision.besides.map(secrets.createTextMask(own));
     masked = { ...masked, decision: { ...decision, besides } };
@@ -64,9 +76,12 @@ function maskMessages<R extends Messages>(secrets: SecretMasker, own: readonly s
     const mask = secrets.createTextMask(own);
     masked = { ...masked, copies: copies.map((copy) => ({ ...copy, path: mask(copy.path) })) };
   }
-  if (removalErrors) masked = { ...masked, removalErrors: secrets.hide(removalErrors, own) };
+  if (removalErrors) masked = { ...masked, removalErrors: secrets.hide(removalErrors, own, getSecrets) };
   if (deferredErrors)
-    masked = { ...masked, deferredErrors: deferredErrors.map((one) => maskDeferredError(secrets, own, one)) };
+    masked = {
+      ...masked,
+      deferredErrors: deferredErrors.map((one) => maskDeferredError(secrets, own, getSecrets, one)),
+    };
   return masked;
 }
 
@@ -85,9 +100,10 @@ function maskReportEntry(
 function maskDeferredError(
   secrets: SecretMasker,
   own: readonly string[],
+  getSecrets: () => OutputSecrets,
   deferred: DeferredError,
 ): DeferredError {
-  const error = secrets.hide([deferred.error], own)[0]!;
+  const error = secrets.hide([deferred.error], own, getSecrets)[0]!;
   if (!("explain" in deferred)) return { ...deferred, error };
   const explain = (claim: Claim) => secrets.createTextMask(own)(deferred.explain!(claim));
   return { ...deferred, error, explain };

@@ -1,5 +1,6 @@
 /** @module Builds the error for a script or command that failed on a host. */
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
+import { type LineMask, markOutput } from "../../diagnostics/program-output.ts";
 import { findUnknownOwnerAdvice, type ReadOnlySession } from "../../host/ssh/index.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -22,9 +23,13 @@ export function getScriptOutput({ stdout, stderr }: CommandResponse): string {
  */
 const maxOutputLines = 20;
 
-/** Returns the last lines of a command's output, indented for use in a message. */
-export function formatOutputTail(output: string): readonly string[] {
+/**
+ * Returns the last lines of a command's output, indented and marked for use in a message.
+ * @param maskLine see {@link markOutput}
+ */
+export function formatOutputTail(output: string, maskLine?: LineMask): readonly string[] {
   const lines = output === "" ? [] : output.split("\n");
+  markOutput(lines.slice(-maxOutputLines).join("\n"), maskLine);
   const shown =
     lines.length > maxOutputLines
       ? [
@@ -35,20 +40,11 @@ export function formatOutputTail(output: string): readonly string[] {
   return shown.map((line) => `  ${line}`);
 }
 
-/**
- * Returns the exit status and machine-readable cause of a failure. The cause is omitted if the output is sensitive,
- * because advice based on it could leak that output. A conflict causes no advice, and is needed to repeat the edit.
- */
-export const getFailureStatus = ({ status, cause }: CommandResponse, hidesOutput: boolean) => ({
-  status,
-  cause: hidesOutput && cause !== "edit-conflict" ? undefined : cause,
-});
-
 /** Returns the error for an operation that exited with an unexpected status, with any advice that its output suggests. */
 export function operationFailure(
   { login }: ReadOnlySession,
   operation: Pick<HostOperationFailure, "purpose" | "subject" | "hasStarted">,
-  { status, cause }: ReturnType<typeof getFailureStatus>,
+  { status, cause }: Pick<CommandResponse, "status" | "cause">,
   shown: readonly string[],
   advice: string | undefined,
 ): InstanceFailure {
@@ -66,7 +62,13 @@ export function operationFailure(
  * Formats both output streams of a failed command. Either may contain the cause, so a warning on standard error must
  * not hide a failed test on standard output.
  */
-export function formatStreams(stdout: string, stderr: string): readonly string[] {
-  if (stdout === "" || stderr === "" || stdout === stderr) return formatOutputTail(stderr || stdout);
-  return ["Standard output:", ...formatOutputTail(stdout), "Standard error:", ...formatOutputTail(stderr)];
+export function formatStreams(stdout: string, stderr: string, maskLine?: LineMask): readonly string[] {
+  if (stdout === "" || stderr === "" || stdout === stderr)
+    return formatOutputTail(stderr || stdout, maskLine);
+  return [
+    "Standard output:",
+    ...formatOutputTail(stdout, maskLine),
+    "Standard error:",
+    ...formatOutputTail(stderr, maskLine),
+  ];
 }

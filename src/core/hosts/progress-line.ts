@@ -1,7 +1,9 @@
 /** @module Extracts the line that the progress display shows from the output of a running command. */
+
+import { mask as placeholder } from "../../diagnostics/program-output.ts";
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { escapeCiCommands, sanitizeLine, stripControlSequences } from "../../diagnostics/terminal-text.ts";
-import { type OutputMask, mask as placeholder } from "./secret-masker.ts";
+import type { OutputMask } from "./secret-masker.ts";
 
 /** The maximum number of characters of a line. */
 const maxLength = 120;

@@ -4,8 +4,10 @@
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
+import { mask, maskOutput, type OutputSecrets } from "../../diagnostics/program-output.ts";
 import { createRedactor, type Redactor } from "../../diagnostics/redactor.ts";
 import { registerPublicResult, registerSecretSetting } from "../../diagnostics/result-masker.ts";
+import { UnmaskedDetail } from "../../diagnostics/unmasked-detail.ts";
 import type { SessionPool } from "../../host/ssh/index.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -36,8 +38,13 @@ export interface SecretMasker {
   /**
    * Returns the diagnostics with all registered secrets masked.
    * @param own the secrets of the current request, which are masked regardless of their length
+   * @param getSecrets returns the texts whose fragments are masked in the output of programs. The default is `own`.
    */
-  hide(diagnostics: readonly Diagnostic[], own?: readonly string[]): readonly Diagnostic[];
+  hide(
+    diagnostics: readonly Diagnostic[],
+    own?: readonly string[],
+    getSecrets?: () => OutputSecrets,
+  ): readonly Diagnostic[];
   /** Returns a function that masks the same secrets as {@link hide} in another string, such as a line of a plan. */
   createTextMask(own: readonly string[]): (text: string) => string;
   /**
@@ -54,17 +61,23 @@ export type OutputMask = (text: string, isCut: boolean) => string;
 
 const loginPath = at("ssh");
 
-/** The text that replaces a secret in a diagnostic. */
-export const mask = "(sensitive value)";
+/** The next step after masked output. OpenTofu and Terraform print the provider's messages, so the option has no effect. */
+const revealAdvice = {
+  embedded: "To see the masked output, use -show-sensitive.",
+  external:
+    "To see the masked output, run the command on the host. Only the embedded engine supports -show-sensitive for it.",
+};
 
 /**
  * Creates an empty secret masker.
  * @param lacksSensitivePaths set if the engine does not report which values are sensitive. Every setting is then
  *   scanned for known secrets.
+ * @param keepsUnmasked whether a masked diagnostic keeps its original detail in {@link Diagnostic.unmasked}
  */
 export function createSecretMasker(
   { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,
   lacksSensitivePaths = false,
+  keepsUnmasked = false,
 ): SecretMasker {
   const runRedactor = createRedactor(mask);
   const registerStrings = (texts: readonly string[]): void => {
@@ -122,15 +135,19 @@ export function createSecretMasker(
       registerSecrets((lacksSensitivePaths ? findRegisteredSecrets(own) : own).filter(isUnusedWord));
       return texts;
     },
-    hide(diagnostics, own = []) {
+    hide(diagnostics, own = [], getSecrets = () => ({ texts: own, publicText: "" })) {
       if (diagnostics.length === 0) return diagnostics;
-      const redact = createTextMask(own);
+      const redactor = createRequestRedactor(own);
+      const redact = (text: string): string => maskLogins(redactor.conceal(text));
+      const advice = lacksSensitivePaths ? revealAdvice.external : revealAdvice.embedded;
       return diagnostics.map((diagnostic) => {
-        const summary = redact(diagnostic.summary);
-        const detail = maskLogins(redact(diagnostic.detail));
-        const isClean = summary === diagnostic.summary && detail === diagnostic.detail;
-        const masked = isClean ? diagnostic : { ...diagnostic, summary, detail };
-        return maskShortReason(masked, (text) => maskLogins(redact(text)));
+        const summary = redactor.conceal(diagnostic.summary);
+        const shown = maskOutput(diagnostic.detail, getSecrets, redactor);
+        const detail = shown === diagnostic.detail ? redact(shown) : `${redact(shown)}\n${advice}`;
+        if (summary === diagnostic.summary && detail === diagnostic.detail)
+          return maskShortReason(diagnostic, redact);
+        const unmasked = keepsUnmasked && { unmasked: new UnmaskedDetail(detail, diagnostic.detail) };
+        return maskShortReason({ ...unmasked, ...diagnostic, summary, detail }, redact);
       });
     },
   };

@@ -1,4 +1,4 @@
-/** @module Recognises sensitive values in ordinary settings. The output of a command could contain them, so it is hidden. */
+/** @module Recognises sensitive values in ordinary settings. */
 import type { Path } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 

@@ -11,14 +11,12 @@ import { querySections } from "../guards/query-sections.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { NetworkLoad } from "./network-load.ts";
 
-async function runCheck({ session, progress }: HostChange, check: Script, problem: string): Promise<void> {
+async function runCheck({ session }: HostChange, check: Script, problem: string): Promise<void> {
   const { status, stderr } = await session.run({ script: check.text, isBuiltIn: true, timeout: 60 });
   if (status === 0) return;
   const text = `${session.login.host}: ${problem}`;
   const output = listCheckErrors(stderr.toString("utf8"));
-  throw new InstanceFailure(
-    invalidContentError({ type: "invalid", text, output }, progress.hidesOutput === true),
-  );
+  throw new InstanceFailure(invalidContentError({ type: "invalid", text, output }));
 }
 
 /** @throws InstanceFailure if a program rejects its files, or if rules close the login, which would cost an outage */
@@ -30,7 +28,7 @@ export async function checkBeforeAction(change: HostChange, { services }: Networ
   const problem = await findClosedLogin(change.session, paths);
   if (problem === undefined) return;
   const text = `${problem}, so they were not loaded. Accept that port in the file.`;
-  throw new InstanceFailure(invalidContentError({ type: "invalid", text }, false));
+  throw new InstanceFailure(invalidContentError({ type: "invalid", text }));
 }
 
 /** Returns the start of a sentence about the first of some rulesets that certainly blocks the login, if there is one. */

@@ -73,7 +73,7 @@ export async function holdStepFiles<T>(
   const others =
     holds.paths.size > paths.length ? `\nThe rollback covers these files:${formatHeldPaths(holds)}` : "";
   const text = `${problem}, so the file was restored. Accept that port in the file. To write these rules anyway, set rollback_timeout = 0 in this step.${others}`;
-  throw new InstanceFailure(invalidContentError({ type: "lockout", text }, false));
+  throw new InstanceFailure(invalidContentError({ type: "lockout", text }));
 }
 
 const isServiceFile = (path: string): boolean => findServicesByPath([path]).length > 0;

@@ -27,9 +27,7 @@ export function planNetworkHandler(
     const text =
       "This handler is disabled, so no login tests the changed network or firewall files that notify it.";
     return {
-      diagnostics: [
-        accessWarning({ type: "unverified", text }, { subject: "the network", affectsLogin: false }),
-      ],
+      diagnostics: [accessWarning({ type: "unverified", text }, { affectsLogin: false })],
     };
   }
   const error = checkRepeatable(kind, request);

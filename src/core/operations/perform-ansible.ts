@@ -1,6 +1,7 @@
 /** @module Runs an Ansible playbook or role as an operation. */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { markOutput } from "../../diagnostics/program-output.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { AnsibleResult } from "../../host/shell/ansible-request.ts";
 import { raw } from "../../host/shell/script.ts";
@@ -59,18 +60,14 @@ export async function performAnsible(
   const { failure, changed, report, hidesOutput, isStopped } = result;
   progress.report = hidesOutput ? report.map(({ title }) => ({ title })) : report;
   progress.beganCompoundScript = !isStopped || changed.length > 0;
-  if (failure !== undefined) throw toFailure(result, hidesOutput, request.forcesHandlers);
+  if (failure !== undefined) throw toFailure(result, request.forcesHandlers);
   progress.done++;
   return toResponse({ changed, ...(await found.recordInputs(result.inputs)) });
 }
 
-function toFailure(
-  { changed, ...result }: AnsibleResult,
-  hidesOutput: boolean,
-  forcesHandlers: boolean,
-): InstanceFailure {
+function toFailure({ changed, ...result }: AnsibleResult, forcesHandlers: boolean): InstanceFailure {
   const failure = result.failure!;
-  const message = hidesOutput && failure.task ? hiddenMessage : failure.message;
+  const message = failure.task ? markOutput(sanitizeText(failure.message)) : failure.message;
   const detail = [sanitizeText(describeAnsibleFailure({ ...failure, message }))];
   if (failure.task === "Gathering Facts") detail.push(pythonAdvice);
   if (changed.length > 0 && !forcesHandlers) detail.push(handlerAdvice);
@@ -80,9 +77,6 @@ function toFailure(
       : errorDiagnostic("failed-after-change", "Step failed after changing the host", detail.join("\n")),
   );
 }
-
-const hiddenMessage =
-  "The message is hidden, because a setting of the step is sensitive. To see it, pass secrets in secret_vars.";
 
 const pythonAdvice =
   "Ansible needs Python on the host. If it is missing, install python3 with a package step before this step.";

@@ -3,10 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { maskOutput } from "../../diagnostics/program-output.ts";
+import { createRedactor } from "../../diagnostics/redactor.ts";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { CommandOperation, Operation, ScriptOperation } from "../../resources/framework/operation.ts";
+import { clearSecretRegistry } from "../../values/secrets/secret-registry.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { hostError } from "../hosts/host-diagnostics.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -39,7 +42,10 @@ const perform = (
 const failureDetail = (work: Promise<unknown>): Promise<string> =>
   work.then(
     () => expect.fail("a failure was expected"),
-    (error: unknown) => (error instanceof InstanceFailure ? error.diagnostic.detail : String(error)),
+    (error: unknown) =>
+      error instanceof InstanceFailure
+        ? maskOutput(error.diagnostic.detail, () => ({ texts: [], publicText: "" }), createRedactor())
+        : String(error),
   );
 
 describe("performOperations", () => {
@@ -111,10 +117,8 @@ describe("performOperations", () => {
     );
   });
 
-  test("hides the output of every type of operation if the configuration is sensitive", async () => {
+  test("marks the output of every type of operation, so that the provider can mask it", async () => {
     const failingReply = { status: 3, stderr: "s3cr3t" };
-    const invalid = new HostError("invalid", "web1", "did not pass check s3cr3t", "It said:\ns3cr3t");
-    const put: Operation = { do: "put", path: "/f", content: Buffer.from("s3cr3t"), follow: true };
     const wait: Operation = {
       do: "wait",
       probe: { type: "command", script: "app ready" },
@@ -126,8 +130,8 @@ describe("performOperations", () => {
       [operation(), failingReply],
       [command(), failingReply],
       [wait, failingReply],
-      [put, invalid],
     ] as const) {
+      clearSecretRegistry();
       const work = () => perform(scriptedSession([reply]), [one], { done: 0, hidesOutput: true });
       const failure = await work().catch((error: unknown) => error);
       const detail =
@@ -135,7 +139,9 @@ describe("performOperations", () => {
           ? failure.diagnostic.detail
           : hostError(failure as HostError).detail;
       expect(detail).toMatch(/192\.0\.2\.1|web1/);
-      expect(detail).not.toContain("s3cr3t");
+      const masked = maskOutput(detail, () => ({ texts: ["pw = s3cr3t"], publicText: "" }), createRedactor());
+      expect(masked).toContain("(sensitive value)");
+      expect(masked).not.toContain("s3cr3t");
     }
   });
 

@@ -2,6 +2,8 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
+import { hiddenLines, type LineMask } from "../../diagnostics/program-output.ts";
+import { omissionPrefix } from "../../diagnostics/result-masker.ts";
 import { lines, type Script } from "../../host/shell/script.ts";
 import {
   PipelineAbortedError,
@@ -23,7 +25,6 @@ import { renewLogins } from "../guards/reconnect-after-user-change.ts";
 import {
   formatOutputTail,
   formatStreams,
-  getFailureStatus,
   getScriptOutput,
   operationFailure,
 } from "../hosts/operation-failure.ts";
@@ -33,17 +34,17 @@ import type { HostWriter } from "./host-writer.ts";
 import { concurrentGroups, groupIntoRequests, isConcurrent, isPipelined } from "./operation-groups.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
 import { inlineSmallFiles, openPipeline } from "./pipeline-operations.ts";
-import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
+import { type OperationPipelineOptions, type PutFileOptions, putFile, putNewFiles } from "./put-file.ts";
 import { withOutputSampling } from "./sample-output.ts";
 import { createUploadTracker } from "./upload-progress.ts";
 import { findTreeUpload, uploadTree } from "./upload-tree.ts";
 import { isOrderedWait, waitFor, waitForAll } from "./wait-for.ts";
 
 /** The options and progress counters for running the operations of one step. */
-export interface OperationRunState extends OperationProgress {
+export interface OperationRunState extends OperationProgress, PutFileOptions {
   /** The signal that is aborted when the run is interrupted, which ends any wait operation. */
   readonly stopping?: AbortSignal;
-  /** Whether to omit the host's output from messages because it may be sensitive. Defaults to false. */
+  /** Whether to omit the host's output from logs and progress lines, because it may be sensitive. Defaults to false. */
   readonly hidesOutput?: boolean;
   /** Receives warnings from operations that otherwise succeed, and the script that has printed the warning, if any. */
   readonly note?: (warning: Diagnostic, cause?: Operation) => void;
@@ -56,12 +57,6 @@ export interface OperationRunState extends OperationProgress {
   /** The copies that the operations must make before they destroy a file. */
   pendingCopies?: PendingCopies | undefined;
 }
-
-/** The text that replaces sensitive output in messages. */
-const hiddenOutputNotice = "(output hidden because the configuration contains sensitive values)";
-
-const toShownOutput = (hidesOutput: boolean, output: string): string =>
-  hidesOutput && output !== "" ? hiddenOutputNotice : output;
 
 /**
  * Runs operations on a host in order, and stops at the first failure.
@@ -171,7 +166,7 @@ async function performOne(
   switch (operation.do) {
     case "put":
       await withPendingCopy(session, pendingCopies, operation, (prelude) =>
-        putFile(session, operation, hidesOutput, { ...queueing, prelude }),
+        putFile(session, operation, progress, { ...queueing, prelude }),
       );
       return undefined;
     case "script": {
@@ -222,14 +217,13 @@ async function performOne(
 function reportScriptWarnings(
   { login }: ReadOnlySession,
   operation: ScriptOperation | CommandOperation,
-  { note, hidesOutput = false }: OperationRunState,
+  { note }: OperationRunState,
   response: CommandResponse,
 ): CommandResponse {
   const errorOutput = response.stderr.toString("utf8").trim();
   if (operation.warns !== undefined && errorOutput !== "") {
-    const masked =
-      operation.do === "command" ? operation.shown(errorOutput, response.truncated) : errorOutput;
-    const reported = formatOutputTail(toShownOutput(hidesOutput, masked));
+    const maskLine = operation.do === "command" ? createLineMask(operation, response) : undefined;
+    const reported = formatOutputTail(errorOutput, maskLine);
     note?.(
       warningDiagnostic(
         "command-warning",
@@ -268,8 +262,8 @@ async function runScript(
       throw operationFailure(
         session,
         { purpose, subject: operation.subject },
-        getFailureStatus(response, hidesOutput),
-        formatOutputTail(toShownOutput(hidesOutput, getScriptOutput(response))),
+        response,
+        formatOutputTail(getScriptOutput(response)),
         advice,
       );
     }
@@ -299,19 +293,21 @@ async function runCommand(
   });
   if (accept.includes(response.status)) return response;
   if (killedStatuses.includes(response.status)) progress.mayHaveWorked = true;
-  const showStream = (stream: Buffer): string =>
-    toShownOutput(hidesOutput, shown(stream.toString("utf8").trim(), response.truncated));
-  const output = formatStreams(showStream(response.stdout), showStream(response.stderr));
+  const decode = (stream: Buffer): string => stream.toString("utf8").trim();
+  const maskLine = createLineMask(operation, response);
+  const output = formatStreams(decode(response.stdout), decode(response.stderr), maskLine);
   const hasStarted = response.cause !== "not-started";
   const advice = hasStarted && subject !== undefined ? shellStatusHints[response.status] : undefined;
-  throw operationFailure(
-    session,
-    { purpose, subject, hasStarted },
-    getFailureStatus(response, hidesOutput),
-    output,
-    advice,
-  );
+  throw operationFailure(session, { purpose, subject, hasStarted }, response, output, advice);
 }
+
+/** Applies the command's own mask to one line, so that only the lines that it cannot mask are hidden. */
+const createLineMask =
+  ({ shown }: CommandOperation, { truncated }: CommandResponse): LineMask =>
+  (line) => {
+    const masked = shown(line, truncated);
+    return masked.startsWith(omissionPrefix) ? hiddenLines : masked;
+  };
 
 /** The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM. */
 const killedStatuses = [129, 130, 137, 143];

@@ -1,5 +1,6 @@
 /** @module Runs the operations that write files on a host. */
 
+import { addOutputSecrets } from "../../diagnostics/program-output.ts";
 import type { Script } from "../../host/shell/script.ts";
 import {
   HostError,
@@ -21,38 +22,34 @@ export interface OperationPipelineOptions {
   readonly prelude?: Script | undefined;
 }
 
-/**
- * Writes one file on a host. If `hidesOutput` is true, the content and the validation output are hidden from logs and
- * errors.
- */
+export interface PutFileOptions {
+  /** Whether to omit the validation command and its output from logs. */
+  readonly hidesOutput?: boolean;
+  /** Checks whether the content of a file may contain secrets that the step's settings do not identify. */
+  readonly isPrivateContent?: (content: string | undefined, file: Pick<PutOperation, "mode">) => boolean;
+}
+
+/** Writes one file on a host. If its validation fails, quotations of private content are masked in the error. */
 export async function putFile(
   session: Session,
   { content, oldContent: _, ...request }: PutOperation,
-  hidesOutput: boolean,
+  { hidesOutput, isPrivateContent }: PutFileOptions,
   { link, onUpload, prelude }: OperationPipelineOptions,
 ): Promise<void> {
   const written = hidesOutput ? { written: hiddenFromLog } : {};
+  const bytes = Buffer.isBuffer(content) ? content : await loadLocalContent(content);
   try {
-    const bytes = Buffer.isBuffer(content) ? content : await loadLocalContent(content);
     await session.put({ ...request, ...written, ...(link && { link }), content: bytes, onUpload, prelude });
   } catch (error) {
-    if (hidesOutput && error instanceof HostError && error.code === "invalid")
-      throw hideValidationOutput(error, request.path);
+    if (!(error instanceof HostError) || error.code !== "invalid") throw error;
+    const text = Buffer.isBuffer(bytes) ? bytes.toString("utf8") : undefined;
+    if (isPrivateContent?.(text, request)) {
+      const publicText = `${request.path} ${request.validate}`;
+      addOutputSecrets(error.advice, text === undefined ? undefined : { texts: [text], publicText });
+    }
     throw error;
   }
 }
-
-/** Returns a validation error without the command and its output, which may quote sensitive file content. */
-const hideValidationOutput = ({ code, host, started, failureCause }: HostError, path: string): HostError =>
-  new HostError(
-    code,
-    host,
-    failureCause === "not-started"
-      ? `The validation command for ${path} on ${host} could not be started, so the file was not changed`
-      : `The new content of ${path} on ${host} failed validation, so the file was not changed`,
-    "The output of the validation command is hidden because the configuration contains sensitive values.",
-    started,
-  );
 
 /**
  * Writes several new files in one request.

@@ -1,5 +1,7 @@
 /** @module Waits for a condition on a host by polling, so that a wait can survive a lost connection or a reboot. */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { markOutput } from "../../diagnostics/program-output.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import type {
   CommandResponse,
@@ -54,8 +56,7 @@ export async function waitFor(
     }
     if (stopping?.aborted) throw new InstanceFailure(interruptedError(session, operation));
     const left = deadline - performance.now();
-    if (isLast || left <= 0)
-      throw new InstanceFailure(timeoutError(session, operation, hidesOutput ? undefined : response));
+    if (isLast || left <= 0) throw new InstanceFailure(timeoutError(session, operation, response));
     // The last poll happens at the deadline, even if the interval is longer than the remaining time.
     isLast = left <= operation.interval * 1000;
     await pause(isLast ? left : operation.interval * 1000, stopping);
@@ -172,11 +173,11 @@ const maxOutputLines = 10;
  * Describes the last poll for a timeout message. Built-in queries explain the problem on standard error. For a user's
  * command, the exit status and both streams are shown.
  */
-function describeLastResult(last: CommandResponse | HostError | undefined, isCommand: boolean): string {
-  if (last === undefined) return "";
+function describeLastResult(last: CommandResponse | HostError, isCommand: boolean): string {
   if (last instanceof HostError) return last.message;
   const text = (stream: Buffer) => {
     const lines = stream.toString("utf8").trim().split("\n");
+    markOutput(lines.slice(-maxOutputLines).join("\n"));
     return (lines.length > maxOutputLines ? ["…", ...lines.slice(-maxOutputLines)] : lines).join("\n  ");
   };
   if (!isCommand) return text(last.stderr);
@@ -191,7 +192,7 @@ function describeLastResult(last: CommandResponse | HostError | undefined, isCom
 function timeoutError(
   { login }: ReadOnlySession,
   { purpose, timeout, advice, probe }: WaitOperation,
-  last: CommandResponse | HostError | undefined,
+  last: CommandResponse | HostError,
 ) {
   const reported = describeLastResult(last, probe.type === "command");
   const detail = [`${login.host}: timed out after ${timeout} s waiting for ${purpose}.`];

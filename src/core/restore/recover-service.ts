@@ -1,13 +1,21 @@
 /** @module Checks a service and repeats its action after its files have been restored (rule C24). */
 import { isDeepStrictEqual } from "node:util";
+import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
-import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
+import {
+  type CommandResponse,
+  type Operation,
+  parseSkipReason,
+} from "../../resources/framework/operation.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { collectStrings } from "../../values/secrets/secret-registry.ts";
+import type { Value } from "../../values/value.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { toDiagnostic } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { concealOldSecrets, type PrivateFiles } from "./conceal-old-secrets.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { findAction, type HandlerAction } from "./restoring-handlers.ts";
 
@@ -30,17 +38,45 @@ export const withTimeLimit = (operations: readonly Operation[]): readonly Operat
     one.do === "script" || one.do === "command" ? { fallbackTimeout: defaultTimeLimit, ...one } : one,
   );
 
-/** The operations have no signal, so the first Ctrl-C does not end them. */
-const perform = ({ session }: RestoringHandler, operations: readonly Operation[], hidesOutput: boolean) =>
-  performOperations(getHousekeepingWriter(session), operations, { done: 0, hidesOutput });
+/**
+ * Runs operations of a handler. They have no signal, so the first Ctrl-C does not end them.
+ * @param settings the settings of the operations, if they may contain a secret that the run does not know
+ */
+async function perform(
+  { session }: RestoringHandler,
+  operations: readonly Operation[],
+  files: PrivateFiles,
+  settings: Value | undefined,
+): Promise<readonly CommandResponse[]> {
+  const hidesOutput = files.length > 0 || settings !== undefined;
+  try {
+    return await performOperations(getHousekeepingWriter(session), operations, { done: 0, hidesOutput });
+  } catch (error) {
+    if (!hidesOutput) throw error;
+    await concealOldSecrets(session, toDiagnostic(error).detail, {
+      files,
+      settings: (settings ? collectStrings(settings) : []).filter(
+        (one) => one.length >= defaultMinMaskLength,
+      ),
+      publicText: operations.map((one) => (one.do === "script" ? one.purpose : "")).join(" "),
+    });
+    throw error;
+  }
+}
+
+const getPrivateSettings = ({ hidesOutput, object }: HandlerAction): Value | undefined =>
+  hidesOutput ? object : undefined;
 
 /**
  * Runs the `check` blocks of a handler, and of the others in its group that have changed files.
  *
- * @param isPrivate whether a restored file may contain a secret, which cannot be masked if it has left the configuration
+ * @param privateFiles the restored files that may contain a secret
  * @returns the first failure, or `missing` if there is no check
  */
-export async function runChecks(group: readonly RestoringHandler[], isPrivate = false): Promise<CheckResult> {
+export async function runChecks(
+  group: readonly RestoringHandler[],
+  privateFiles: PrivateFiles = [],
+): Promise<CheckResult> {
   const seen: unknown[] = [];
   for (const handler of group) {
     if (handler !== group[0] && !handler.progress.saving) continue;
@@ -49,7 +85,7 @@ export async function runChecks(group: readonly RestoringHandler[], isPrivate = 
     if (seen.some((check) => isDeepStrictEqual(check, action.settings.check))) continue;
     const checks = action.kind.listChecks?.(action.settings, "check") ?? [];
     if (checks.length > 0) seen.push(action.settings.check);
-    const failure = await perform(group[0]!, checks, isPrivate || action.hidesOutput).then(
+    const failure = await perform(group[0]!, checks, privateFiles, getPrivateSettings(action)).then(
       () => undefined,
       toDiagnostic,
     );
@@ -62,7 +98,7 @@ export async function runChecks(group: readonly RestoringHandler[], isPrivate = 
 interface Repetition {
   readonly isRestart: boolean | undefined;
   /** See {@link runChecks}. */
-  readonly isPrivate: boolean;
+  readonly privateFiles: PrivateFiles;
   /** Whether the action has exceeded its time limit, so that the init system may still be working on it. */
   readonly hasTimedOut: boolean;
 }
@@ -70,7 +106,7 @@ interface Repetition {
 /** Repeats the action of a handler and verifies the result. */
 export async function recoverService(
   handler: RestoringHandler,
-  { isRestart, isPrivate, hasTimedOut }: Repetition,
+  { isRestart, privateFiles, hasTimedOut }: Repetition,
 ): Promise<Recovery> {
   const action = findAction(handler);
   if (action === undefined)
@@ -79,8 +115,8 @@ export async function recoverService(
       text: "The service may have loaded the new files. If it does not work, restart it.",
     };
   const { kind, settings, service } = action;
-  const run = (operations: readonly Operation[], hides = false) =>
-    perform(handler, operations, hides || isPrivate || action.hidesOutput);
+  const run = (operations: readonly Operation[], stored?: Value) =>
+    perform(handler, operations, privateFiles, stored ?? getPrivateSettings(action));
   const request = { ...toObjectRequest(kind, settings), started: undefined, restoresFiles: true, isRestart };
   try {
     if (hasTimedOut) {
@@ -95,7 +131,8 @@ export async function recoverService(
     await run(withTimeLimit(kind.run(request)));
     const restored = findRestoredVerification(handler, action);
     const verified = restored ?? settings;
-    const verifying = run(kind.listChecks?.(verified, "verify") ?? [], verified !== settings);
+    const stored = verified === settings ? undefined : handler.lastRun;
+    const verifying = run(kind.listChecks?.(verified, "verify") ?? [], stored);
     const doubt = await verifying.then(
       () => undefined,
       (error) => (restored ? Promise.reject(error) : toDiagnostic(error)),
@@ -128,7 +165,8 @@ export async function repeatAction(handler: RestoringHandler, { isRestart }: Rep
     restoresFiles: true,
     isRestart,
   });
-  return perform(handler, withTimeLimit(run), true).then(
+  const progress = { done: 0, hidesOutput: true };
+  return performOperations(getHousekeepingWriter(handler.session), withTimeLimit(run), progress).then(
     () => "The action has loaded them again.",
     () => "The action still fails with them.",
   );

@@ -59,7 +59,7 @@ export async function restoreUnfinished(
   try {
     const isFirst = await isFirstStart(context, handler);
     // A step that has not run may have been about to replace a secret, which can then no longer be masked.
-    const check = isFirst ? noCheck : await runChecks(group, isIncomplete);
+    const check = isFirst ? noCheck : await runChecks(group, isIncomplete ? "unknown" : []);
     const outcome = await chooseFiles(context, handler, { stage, isFirstStart: isFirst, check });
     const isTested = stage === "complete" && check.status === "passed";
     if (!outcome.hasFiles || (outcome.reason === "migration" && isTested)) return [];

@@ -1,4 +1,5 @@
 /** @module Restores the files of a service, makes it load them, and describes the result (rule C24). */
+
 import { getRoute } from "../../host/login/index.ts";
 import { parseRestoreMarkers } from "../../host/shell/restore/restore-markers.ts";
 import {
@@ -11,6 +12,7 @@ import {
 import { lines } from "../../host/shell/script.ts";
 import { settle } from "../concurrency.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import type { PrivateFiles } from "./conceal-old-secrets.ts";
 import { type CheckResult, recoverService, repeatAction, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { describeStores, findAction, findServiceHash, sendStoreRequest } from "./restoring-handlers.ts";
@@ -64,7 +66,9 @@ export async function restoreService(
   ];
   const hasFiles = restored.length + skipped.length > 0;
 
-  const isPrivate = hasOldSecrets || output.split("\n").includes("private");
+  const isPrivate = output.split("\n").includes("private");
+  const oldFiles = isPrivate ? [...list("restored"), ...list("returned"), ...list("failed")] : [];
+  const privateFiles: PrivateFiles = hasOldSecrets ? "unknown" : oldFiles;
   const serviceKey = findAction(handler)?.service?.serviceKey;
   const started = list("started");
   const wasStartedInRun = context.restarts.hosts.get(host)?.started.has(serviceKey ?? "") === true;
@@ -73,12 +77,12 @@ export async function restoreService(
     !group.some(({ progress }) => progress.saving);
   const mayBeLoaded = wasStartedInRun || hasFilesOfEarlierRun;
   const isRestart = started.length > 0 ? started.includes("restart") : undefined;
-  const repetition = { isRestart, isPrivate, hasTimedOut };
+  const repetition = { isRestart, privateFiles, hasTimedOut };
   const needsRecovery = started.length > 0 || (mayBeLoaded && restored.length > 0);
   const recovery = needsRecovery ? await recoverService(handler, repetition) : undefined;
   if (recovery?.health === "healthy")
     await settle(sendStoreRequest(session, "record the recovery of the service", markHealthy(stores)));
-  const check = await runChecks(group, isPrivate);
+  const check = await runChecks(group, privateFiles);
 
   const haveFailedToo = recovery ? recovery.health === "failed" : check.status === "failed";
   if (mayUndo && haveFailedToo && restored.length > 0) {

@@ -184,6 +184,7 @@ export {
   omittedResultPattern,
   secretPlaceholder,
 } from "../../diagnostics/result-masker.ts";
+export { markOutput } from "../../diagnostics/program-output.ts";
 export { maskedResult } from "./reads/define-read.ts";
 export { formatHostList } from "../../diagnostics/name-list.ts";
 export { quoted } from "../../diagnostics/quote-names.ts";

@@ -31,6 +31,8 @@ const registered = new Set<string>();
 let inOrder: string[] = [];
 const publicAddresses = new Set<string>();
 const unusedWords = new Set<string>();
+const shortSecrets = new Set<string>();
+const opaqueTexts = new Set<string>();
 let index = new StringSearchTrie(length.min);
 
 /** Returns the strings and numbers of a value that are marked as sensitive or ephemeral, at any depth. */
@@ -41,6 +43,7 @@ export const markedStrings = (value: Value): readonly string[] =>
 export function registerSecrets(secrets: readonly string[]): void {
   for (const secret of secrets) {
     unusedWords.delete(secret);
+    if (secret.length < length.min && secret.trim() !== "") shortSecrets.add(secret);
     if (secret.length < length.min || secret.length > length.max || registered.has(secret)) continue;
     registered.add(secret);
     inOrder.push(secret);
@@ -53,7 +56,7 @@ const ordinaryWord = /^(?:(?:https?:\/\/|[a-z.]+@)?[a-z._/-]+|\d+(?:\.\d+){3})$/
 
 /** Registers the values of a decrypted document, which often has values such as `production` next to its secrets. */
 export function registerDocumentValues(values: readonly string[]): void {
-  const added = values.filter((value) => !registered.has(value));
+  const added = values.filter((value) => value.length >= length.min && !registered.has(value));
   registerSecrets(added);
   for (const value of added) if (ordinaryWord.test(value)) unusedWords.add(value);
 }
@@ -84,6 +87,15 @@ export function findRegisteredSecrets(strings: readonly string[]): readonly stri
   return [...found];
 }
 
+/** Records a text that the configuration has declared sensitive as a whole, whichever other secrets it contains. */
+export const registerOpaqueText = (text: string): void => void opaqueTexts.add(text);
+
+export const isOpaqueText = (text: string): boolean => opaqueTexts.has(text);
+
+/** Returns the secrets in a string that are too short to be registered and masked. */
+export const findShortSecrets = (text: string): readonly string[] =>
+  [...shortSecrets].filter((secret) => text.includes(secret));
+
 /** Returns a setting's value for use in a message, or "(sensitive value)" if it contains a known secret. */
 export const maskIfSecret = (setting: string): string =>
   findRegisteredSecrets([setting]).length > 0 ? "(sensitive value)" : setting;
@@ -113,6 +125,8 @@ export function clearSecretRegistry(): void {
   inOrder = [];
   publicAddresses.clear();
   unusedWords.clear();
+  shortSecrets.clear();
+  opaqueTexts.clear();
   index = new StringSearchTrie(length.min);
 }
 

@@ -177,15 +177,15 @@ systemctl reset-failed nginx; systemctl restart nginx`,
     expect(await readNginx()).toBe(`failed\n${typo} # third-word`);
   });
 
-  test("the new file returns if the old one fails too", async () => {
+  test.each(engines)("the new file returns if the old one fails too, under $name", async ({ options }) => {
     await sh("echo 'gzip_comp_level 1;' >/etc/nginx/conf.d/other.conf");
-    const output = await apply(1, web(gzip(typo) + restart()));
+    const output = await apply(1, web(gzip(typo) + restart()), ...options);
     expect(output).toMatch(
-      /The old files failed too.*The new files are back: \/etc\/nginx\/conf.d\/gzip.conf/,
+      /The old files failed too.*directive is duplicate.*The new files are back: \/etc\/nginx\/conf.d\/gzip.conf/,
     );
     expect(await readNginx()).toBe(`failed\n${typo}`);
     await sh("rm /etc/nginx/conf.d/other.conf");
-    await apply(1, web(gzip(typo) + restart()));
+    await apply(1, web(gzip(typo) + restart()), ...options);
     expect(await readNginx()).toBe(`active\n${good}`);
   });
 });

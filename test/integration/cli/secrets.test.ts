@@ -183,7 +183,7 @@ test.runIf(hasScript)("X11: the live progress display shows no secrets, even whe
   );
   expect(seen.status, seen.stdout).toBe(1);
   expect(seen.stdout).toMatch(/ \/ slow on web1 \(/);
-  expect(seen.stdout).toContain("output hidden");
+  expect(seen.stdout).toContain("use -show-sensitive");
   expectNoSecrets(seen, "a terminal");
   site.write(circuit(site));
   await runWithoutLeaks(0, "destroy", "-auto-approve");

@@ -271,7 +271,7 @@ describe.each([
     expect(await detailOfFailure([operation(unsafe)])).not.toContain(advice);
   });
 
-  test("does not advise become if the output is hidden", async () => {
-    expect(await detailOfFailure([run(enterDirectory(`${locked}/a/b`, false))], true)).not.toContain(advice);
+  test("also advises become if the step is sensitive", async () => {
+    expect(await detailOfFailure([run(enterDirectory(`${locked}/a/b`, false))], true)).toContain(advice);
   });
 });

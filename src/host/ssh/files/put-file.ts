@@ -1,5 +1,7 @@
 /** @module Builds the scripts that upload whole files, and translates their failures into errors. */
+
 import { randomBytes } from "node:crypto";
+import { markOutput } from "../../../diagnostics/program-output.ts";
 import { putNewScript } from "../../shell/create-files-script.ts";
 import { damagedStatus, invalidStatus, putScript, refusedStatus } from "../../shell/put-file-script.ts";
 import type { Script } from "../../shell/script.ts";
@@ -110,7 +112,7 @@ export function putError(
       "invalid",
       login.host,
       `The validation command for ${request.path} on ${login.host} could not be started, so the file was not changed`,
-      `${reported}\nCheck the validation command (${request.validate}), or install the program that it runs in an earlier step.`.trimStart(),
+      `${markOutput(reported)}\nCheck the validation command (${request.validate}), or install the program that it runs in an earlier step.`.trimStart(),
       false,
       { failureCause: result.cause },
     );
@@ -125,7 +127,9 @@ export function putError(
       "invalid",
       login.host,
       `The new content of ${request.path} on ${login.host} did not pass validation with "${request.validate}"${status === null ? "" : ` ${status[0]}`}, so the file was not changed`,
-      output === "" ? advice : `Validation output:\n${output.split("\n").slice(-20).join("\n")}\n${advice}`,
+      output === ""
+        ? advice
+        : `Validation output:\n${markOutput(output.split("\n").slice(-20).join("\n"))}\n${advice}`,
     );
   }
   const reason =

@@ -1,5 +1,7 @@
 /** @module Implements the functions that add, remove and test the sensitive and ephemeral marks. */
+
 import { unmark, withMark } from "../../../values/marks.ts";
+import { registerOpaqueText } from "../../../values/secrets/secret-registry.ts";
 import { boolType, dynamicType, type Type } from "../../../values/type.ts";
 import {
   boolValue,
@@ -27,7 +29,10 @@ export const sensitivityFunctions: readonly EagerFunction[] = [
     name: "sensitive",
     params: anyValueParams,
     returnType: sameType,
-    call: ([value]) => withMark(value!, "sensitive"),
+    call([value]) {
+      if (typeof value!.data === "string") registerOpaqueText(value!.data);
+      return withMark(value!, "sensitive");
+    },
   },
   {
     name: "nonsensitive",

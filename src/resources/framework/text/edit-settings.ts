@@ -32,7 +32,7 @@ export const editWriteSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to hide the output of `validate`, which could quote a secret from another part of the file. Defaults to `true` if another step of the same circuit may write a secret into the file, and otherwise to `false`. The output of a step that has a secret of its own is always hidden.",
+      "Whether to mask the parts of the file that the output of `validate` quotes, because they may be secret. Defaults to `true` if another step of the same circuit may write a secret into the file, and otherwise to `false`. A step that has a secret of its own always masks them.",
   }),
 };
 

@@ -20,6 +20,10 @@ export interface CommandSecretSettings {
 
 const omit = (why: string) => (output: string) => (output === "" ? "" : `${omissionPrefix}${why})`);
 
+const omitShortSecret = omit("a secret is too short to be masked");
+
+const isTooShort = (secret: string): boolean => secret.length < defaultMinMaskLength;
+
 /**
  * Returns a function that replaces the secrets in a command's output, so that it can be shown. Its `isCut`
  * parameter is set if the start of the output is missing, so that it may begin with an unrecognizable part of a secret.
@@ -29,11 +33,11 @@ export function createOutputMasker(
 ): (output: string, isCut?: boolean) => string {
   if (settings.sensitive === true) return omit("it is sensitive");
   const secrets = collectSecrets(settings);
-  if (secrets.some((secret) => secret.length < defaultMinMaskLength))
-    return omit("a secret is too short to be masked");
+  const shortSecrets = secrets.filter(isTooShort);
   let hidden: StringMasker | undefined;
   return (output, isCut) => {
     if (output === "") return "";
+    if (shortSecrets.some((secret) => output.includes(secret))) return omitShortSecret(output);
     if (isCut && secrets.length > 0) return omit("it is too long to be masked")(output);
     hidden ??= createSecretMasker(secrets);
     return hidden.hide(output);
@@ -42,6 +46,8 @@ export function createOutputMasker(
 
 /** Like {@link createOutputMasker}, but for output that is stored. It also masks the other secrets of the run. */
 export function createResultMasker(settings: CommandSecretSettings): ReturnType<typeof createOutputMasker> {
+  // Whether a stored result is usable must not depend on the characters that it happens to contain.
+  if (settings.sensitive !== true && collectSecrets(settings).some(isTooShort)) return omitShortSecret;
   const maskOwn = createOutputMasker(settings);
   const { run, script, read, argv, environment }: Record<string, unknown> = { ...settings };
   const code = [run, script, read, argv, Object.values(environment ?? {})]

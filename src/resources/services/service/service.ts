@@ -122,9 +122,9 @@ export const serviceKind = defineStep({
   display: { removal: () => "is stopped and disabled" },
   execution: {
     started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),
-    explainMismatch: ({ settings, after, show }) =>
+    explainMismatch: ({ settings, after }) =>
       after.state === "present" && isDown(after.facts, settings)
-        ? explainStoppedService(settings.name, after.facts, show)
+        ? explainStoppedService(settings.name, after.facts)
         : undefined,
   },
 });

@@ -3,7 +3,7 @@
  */
 
 import type { Difference } from "../../framework/index.ts";
-import { parseUnitProperties, quoted, type Show, splitNonEmptyLines } from "../../framework/index.ts";
+import { markOutput, parseUnitProperties, quoted, splitNonEmptyLines } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 
 /** The value of `CLD_EXITED` in waitid(2). Any other non-zero `ExecMainCode` means that a signal ended the process. */
@@ -19,14 +19,11 @@ export function describeCrash(facts: ServiceFacts | undefined): readonly Differe
   return [{ text: "systemd reports the unit as failed.", cause: `crashed (result: ${facts.crashResult})` }];
 }
 
-/**
- * Builds the error detail that explains why a service stopped. It ends with the last log lines, unless they must be
- * hidden because a setting is sensitive.
- */
-export function explainStoppedService(name: string, { lastRun = "" }: ServiceFacts, show: Show): string {
+/** Builds the error detail that explains why a service stopped. It ends with the last log lines. */
+export function explainStoppedService(name: string, { lastRun = "" }: ServiceFacts): string {
   const [properties = "", ...rest] = lastRun.split("\n\n");
-  const log = splitNonEmptyLines(rest.join("\n")).map((line) => `\n  ${line}`);
-  const logText = log.length === 0 ? "" : show(`Its last log lines follow.${log.join("")}`);
+  const log = splitNonEmptyLines(rest.join("\n")).map((line) => `\n  ${markOutput(line)}`);
+  const logText = log.length === 0 ? "" : `Its last log lines follow.${log.join("")}`;
   return `Service ${quoted(name)} ${describeEnd(properties)}. ${logText || "Check its log on the host."}`;
 }
 

@@ -196,9 +196,9 @@ handler "restart" {
     batch: unitBatch,
     started: ({ settings, before, after, prior }) =>
       before.unit && after.unit && detectServiceStart(serviceState(settings), before.unit, after.unit, prior),
-    explainMismatch: ({ settings, after, show }) =>
+    explainMismatch: ({ settings, after }) =>
       after.state === "present" && after.facts.unit && isDown(after.facts.unit, settings)
-        ? explainStoppedService(settings.name, after.facts.unit, show)
+        ? explainStoppedService(settings.name, after.facts.unit)
         : undefined,
   },
 });
