@@ -17,6 +17,14 @@ const cases: readonly (readonly [title: string, kind: string, settings: string])
   ["command of another user", "command", `${command("user")}; user = "daemon"`],
   ["command with a timeout", "command", `${command("timeout")}; timeout = 30; stdin = "text"`],
   ["command with an interpreter", "command", `${command("bash", "script")}; interpreter = ["bash"]`],
+  ["command with only_if", "command", `run = "true"; only_if = "${use("only_if")}"; ${environment}`],
+  [
+    "validate command",
+    "file",
+    `path = "/root/valid"; content = "a"; validate = ": validate-\${var.pw} && test -s %s"`,
+  ],
+  ["wait_for", "wait_for", 'command = ": wait-${var.pw}"; user = "daemon"'],
+  ["custom_facts", "custom_facts", `read = "${use("read")} && echo {}"; ${environment}`],
   ["query", "query", `run = "${use("run")}"; ${environment}`],
   [
     "custom",
@@ -51,4 +59,27 @@ describeLab("the arguments of processes", () => {
     });
     expect(leaks).toEqual([]);
   });
+
+  const action = 'command { run = ": action-${var.pw} && sleep 0.1" }';
+  const withActions = `step "a" {\n${action}\nnotify = [handler.a]\n}
+handler "a" {\n${action}\ncheck {\n${action}\n}\nverify {\n${action}\n}\n}
+maintenance "a" {\nwatch = [step.a]\nbefore "out" {\n${action}\n}\nafter "in" {\n${action}\n}\n}`;
+
+  test.each(["root", "daemon"])(
+    "and the log of sudo contain no secret of a handler, a check, a maintenance or conn3x run as %s",
+    { timeout: 120_000 },
+    async (user) => {
+      const { run, edit } = createProject(withActions);
+      edit("become           = true", `become = true\nbecome_user = "${user}"`);
+      const leaks = await findCanary(async () => {
+        await run("apply -auto-approve");
+        await run(`run -- TOKEN=${canary};printenv`);
+        await run("destroy -auto-approve");
+      });
+      expect(leaks).toEqual([]);
+      const log = await must("journalctl -q -t sudo");
+      expect(log).toContain(`USER=${user}`);
+      expect(log).not.toContain(canary);
+    },
+  );
 });
