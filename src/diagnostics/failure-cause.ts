@@ -17,6 +17,8 @@ const failureCauses = [
   "unsafe-path",
   // Another user may have moved a private file to the path, so its content was not read.
   "content-withheld",
+  // A file is private, and the step does not state whether its content is secret.
+  "sensitivity-unset",
   // The user that runs the script lacks search (`x`) permission on a parent directory.
   "search-denied",
   // A command that reads the host's current state failed, timed out or returned unexpected output.

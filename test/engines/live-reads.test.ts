@@ -1,5 +1,5 @@
 /** Tests reads such as `stat`, conditions as guards, and sequential loops. The hosts are local. */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../src/resources/index.ts";
@@ -51,6 +51,41 @@ function openProject(engine: Engine, runner: Runner) {
 }
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: refuses a private file in the plan, and reads a public key from a private directory",
+    async (runner) => {
+      const { workspace, path, conn3x, option, write } = openProject(engine, runner);
+      const run = async (members: string, ...args: readonly string[]) => {
+        workspace.write("main.circuit.hcl", circuit(members));
+        const { status, stdout, stderr } = await conn3x(...args, ...option);
+        return { status, output: (stdout + stderr).replace(/[\s│]+/g, " ") };
+      };
+      const read = (name: string) => step("key", "read_file", `path = ${at(name)}`);
+      const generate = step(
+        "generate",
+        "command",
+        `run = "mkdir -m 700 \${local.root}/ssh && ssh-keygen -qN '' -f \${local.root}/ssh/id"`,
+      );
+      write("token", "secret");
+      chmodSync(path("token"), 0o600);
+      const refusal = 'Missing "sensitive" for a private file';
+      expect(await run(read("token"), "plan")).toEqual({
+        status: 1,
+        output: expect.stringContaining(`Error: ${refusal}`),
+      });
+      // The command could replace the file.
+      expect(await run(generate + read("token"), "plan")).toEqual({
+        status: 0,
+        output: expect.stringContaining(`Warning: ${refusal}`),
+      });
+      const copy = step("copy", "file", `path = ${at("copy")}\ncontent = step.key.content`);
+      expect(await run(generate + read("ssh/id.pub") + copy, "apply", "-auto-approve")).toMatchObject({
+        status: 0,
+      });
+      expect(readFileSync(path("copy"), "utf8")).toBe(readFileSync(path("ssh/id.pub"), "utf8"));
+    },
+  );
+
   test.for(["embedded", "driven"] as const)(
     "%s: reads after the earlier steps and handlers have run",
     async (runner) => {

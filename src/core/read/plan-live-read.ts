@@ -110,20 +110,35 @@ async function obtainResults(
   const isCurrent = decision.action === "none" && isSettled;
   // OpenTofu and Terraform plan again during the apply, and would reject a result that has changed in between.
   const isDeferred = !isCurrent && context.engine !== "embedded";
+  const followsChange = mayChange(withValues(planned, kind.liveRead.results, nullValue));
+  // A refusal is certain unless an earlier change may affect the file.
+  const rateRefusals = (diagnostics: readonly Diagnostic[]): readonly Diagnostic[] =>
+    diagnostics.map((one) => (isRefusal(one) && !followsChange ? { ...one, severity: "error" } : one));
   if (!isPinned) {
-    if (isDeferred) return { diagnostics: [] };
-    if (mayChange(withValues(planned, kind.liveRead.results, nullValue))) return { diagnostics: [] };
+    if (isDeferred || followsChange) {
+      const checksRefusal = !isCurrent && !isCheckoutUntrusted() && mayRefuse(kind, planned);
+      const early = checksRefusal ? await readHost(context, kind, planned, config) : undefined;
+      return { diagnostics: rateRefusals(early?.diagnostics.filter(isRefusal) ?? []) };
+    }
   }
   const found = isCurrent
     ? { object: planned, diagnostics: kind.liveRead.listWarnings(plainObject(planned)) }
     : await readHost(context, kind, planned, config);
-  if (found.object === undefined) return found;
+  if (found.object === undefined) return { ...found, diagnostics: rateRefusals(found.diagnostics) };
   const isAffected = mayChange(found.object);
   if (isAffected && !isPinned) return { diagnostics: [] };
   return isAffected || isAssumed
     ? { ...found, object: withValues(found.object, ["outdated"], unknownValue) }
     : found;
 }
+
+/** Checks whether a read returns the content of a file without stating whether that is secret. */
+const mayRefuse = ({ read, liveRead }: LiveReadKind, planned: Value): boolean =>
+  read.query.hidesResponse === true &&
+  getFields(planned)!.get("sensitive")?.data === null &&
+  liveRead.listWatchedPaths(plainObject(withValues(planned, liveRead.results, nullValue))) !== undefined;
+
+const isRefusal = ({ code }: Diagnostic): boolean => code === "sensitivity-unset";
 
 /**
  * Checks whether an update only changes the way to reach the host. `host_id` must confirm that the machine is the same
@@ -205,6 +220,8 @@ async function explainFailure(
     const unmet = reportUnmetRequirement(need, await readNeed(context, session, need), false);
     if (unmet.length > 0) return unmet.map((one) => ({ ...one, severity: "warning" }));
   }
+  if (found.state === "unreadable" && found.cause === "sensitivity-unset")
+    return [refusalWarning(kind, found.why)];
   return [failedReadWarning(kind, found.state === "absent" ? "is missing" : found.why)];
 }
 
@@ -220,6 +237,13 @@ const failedReadWarning = ({ name }: LiveReadKind, why: string): Diagnostic =>
     "host-read-failed",
     "Failed to read from the host",
     `The result of ${name} ${why}. The apply reads it again, and the step fails if the problem remains.`,
+  );
+
+const refusalWarning = ({ name }: LiveReadKind, why: string): Diagnostic =>
+  warningDiagnostic(
+    "sensitivity-unset",
+    'Missing "sensitive" for a private file',
+    `The result of ${name} ${why}.`,
   );
 
 const untrustedWarning = warningDiagnostic(

@@ -22,6 +22,7 @@ import {
   type TextFile,
   unreadable,
 } from "../../framework/index.ts";
+import { isPublicContent } from "./public-content.ts";
 
 export const readFileSettings = {
   path: string({
@@ -33,7 +34,7 @@ export const readFileSettings = {
   sensitive: bool({
     optional: true,
     description:
-      "Whether the content is secret. It is then available only as `sensitive_content` and `sensitive_content_base64`, and is hidden in all output together with the values derived from it. It is still stored in the state. It is required if not all users of the host can read the file, and otherwise defaults to `false`.",
+      "Whether the content is secret. It is then available only as `sensitive_content` and `sensitive_content_base64`, and is hidden in all output together with the values derived from it. It is still stored in the state. It defaults to `false`, but is required for a file that not all users of the host can read, unless the file has only public keys and certificates.",
   }),
   ...readSettings,
   exists: bool({
@@ -64,8 +65,11 @@ export const readFileSettings = {
 };
 
 /** Returns the reason why a file must not be read, worded to follow its path, or undefined if it can be read. */
-export const explainPrivateFile = ({ file }: TextFile, sensitive: boolean | null): string | undefined =>
-  file && isPrivateFile(file) && sensitive === null
+export const explainPrivateFile = (
+  { file, content }: TextFile,
+  sensitive: boolean | null,
+): string | undefined =>
+  file && isPrivateFile(file) && sensitive === null && !(content && isPublicContent(content))
     ? 'is not readable by all users of the host. If its content is secret, set "sensitive = true" and use "sensitive_content". Otherwise, set "sensitive = false"'
     : undefined;
 
@@ -112,7 +116,7 @@ step "motd" {
     },
     combine([found], realPath, [path, sensitive]) {
       const refusal = !found!.file?.squatted && explainPrivateFile(found!, sensitive);
-      if (refusal) return unreadable(`was not read, because ${path} ${refusal}`);
+      if (refusal) return unreadable(`was not read, because ${path} ${refusal}`, "sensitivity-unset");
       return !found!.file?.squatted
         ? { state: "present", facts: { bytes: found!.content, realPath: realPath ?? null } }
         : unreadable(`was not read, because another user may have created ${path} in advance`, "unsafe-path");
