@@ -169,6 +169,7 @@ function listNamedPaths(
       "write",
       "directory",
     ],
+    [command === "state backup" ? args[0] : undefined, "write", "file"],
     [value("log"), "write", "directory"],
     ...histories.map((path): FilePathArgument => [path, "write", "directory"]),
     [command === "init" ? args[0] : undefined, "write", "directory"],

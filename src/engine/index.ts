@@ -68,5 +68,7 @@ export { findStoredSecrets } from "./state/stored-secrets.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";
-export { ignoreStateInGit } from "./encryption/ignore-in-git.ts";
 export { listSecrets } from "./plan/sensitive-file-diffs.ts";
+export { encodeBackup } from "./encryption/with-encryption.ts";
+export { ignoreInGit, ignoreStateInGit } from "./encryption/ignore-in-git.ts";
+export { BackendError } from "./state/state-backend.ts";

@@ -23,6 +23,11 @@ const sh = (script: string): string =>
     encoding: "utf8",
     env: { PATH: process.env.PATH, ...environment },
   }).trim();
+const encryption = `encryption {
+key_provider "pbkdf2" "a" { passphrase = "a passphrase that is long enough" }
+method "aes_gcm" "a" { keys = key_provider.pbkdf2.a }
+state { method = method.aes_gcm.a }
+}`;
 const configure = (settings = "") =>
   writeFileSync(join(directory, "main.tf"), `terraform {\n${settings}\n}\noutput "now" { value = uuid() }\n`);
 async function run(args: readonly string[], more = {}): Promise<string> {
@@ -108,11 +113,7 @@ test("changes nothing for a plan, with -no-exec, without Git, or for a tracked s
 });
 
 test("leaves an encrypted state to the user", async () => {
-  configure(`encryption {
-key_provider "pbkdf2" "a" { passphrase = "a passphrase that is long enough" }
-method "aes_gcm" "a" { keys = key_provider.pbkdf2.a }
-state { method = method.aes_gcm.a }
-}`);
+  configure(encryption);
   await run(["init"]);
   await apply();
   expect(listUntracked()).toEqual(["main.tf", "terraform.tfstate"]);
@@ -122,4 +123,65 @@ test("does not run the repository's file system monitor", async () => {
   sh('git add main.tf; git config core.fsmonitor "touch ../ran; false"');
   await run(["init"]);
   expect(sh("cat .gitignore; find ../.. -name ran")).toMatch(/terraform\.tfstate\.\*$/);
+});
+
+test("excludes a saved plan once", async () => {
+  await run(["plan", "-out=my plan"]);
+  const exclude = readExclude();
+  await run(["plan", "-out=my plan"]);
+  expect([sh("git status --porcelain -uall"), readExclude()]).toEqual(['?? "site [1]/main.tf"', exclude]);
+});
+
+test.each<readonly [string, readonly string[]]>([
+  ["the embedded engine", []],
+  ...findEngines()
+    .slice(0, 1)
+    .map(({ name, program }) => [name, [`-engine=${program}`]] as const),
+])(
+  "state backup writes private, ignored and encrypted copies with %s, which state push restores",
+  async (_, engine) => {
+    configure(encryption);
+    await apply();
+    const saved = await run(["output", "now"]);
+    await run(["state", "backup", ...engine]);
+    await run(["state", "backup", ...engine, "../copy"]);
+    expect(sh("stat -c %a ../copy terraform.tfstate.default-*.backup")).toBe("600\n600");
+    expect(sh("cat ../copy terraform.tfstate.default-*.backup")).not.toContain("outputs");
+    expect(listUntracked()).toEqual(["main.tf", "terraform.tfstate"]);
+    await apply();
+    await run(["state", "push", "-force", ...engine, "../copy"]);
+    expect(await run(["output", "now"])).toBe(saved);
+  },
+);
+
+test("state backup keeps the format of an earlier release, and overwrites no file", async () => {
+  const attempt = (...args: string[]) =>
+    conn3xWithEnvironment(directory, ["state", "backup", ...args], environment);
+  expect(await attempt("copy")).toMatchObject({ status: 1, output: expect.stringContaining("No state") });
+  const instance = {
+    schema_version: 2,
+    attributes: { path: "/a", retired: 1 },
+    sensitive_attributes: [],
+    private: "e30=",
+  };
+  const provider = 'provider["registry.opentofu.org/conn3x/conn3x"]';
+  const resources = [{ mode: "managed", type: "conn3x_file", name: "a", provider, instances: [instance] }];
+  const state = {
+    version: 4,
+    terraform_version: "1.12.0",
+    serial: 7,
+    lineage: "a",
+    outputs: {},
+    resources,
+    check_results: null,
+  };
+  writeFileSync(join(directory, "terraform.tfstate"), JSON.stringify(state));
+  await run(["state", "backup", "copy"]);
+  expect(JSON.parse(sh("cat copy"))).toEqual(state);
+  expect(await attempt("main.tf")).toMatchObject({
+    status: 1,
+    output: expect.stringContaining("already exists"),
+  });
+  expect(listUntracked()).toContain("main.tf");
+  expect(sh("cat main.tf")).toContain("uuid");
 });

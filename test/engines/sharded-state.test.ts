@@ -171,7 +171,7 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
       input: `${address("web3")}.content\n`,
     });
     expect(stdout).toBe('"web3"\n');
-    write("pulled.json", await conn3x("state pull"));
+    await conn3x("state backup pulled.json");
     await conn3x("state rm web/motd -limit web1,web3");
     await conn3x(`state mv ${address("web2")} ${address("web1")}`);
     expect([await listShard("default-1"), await listShard("dmz-1")]).toEqual([address("web1"), ""]);

@@ -3,7 +3,7 @@
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { displayWidth, wrapToString } from "../../diagnostics/terminal-text.ts";
-import { type Plan, planHasChanges } from "../../engine/index.ts";
+import { ignoreInGit, type Plan, planHasChanges } from "../../engine/index.ts";
 import { planJson } from "../../engine/json/index.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { createUrnResolver } from "../../values/urn.ts";
@@ -46,6 +46,7 @@ export async function runPlan(context: CommandContext<PlanOption>): Promise<Exit
       const problems = (await run.save?.(out)) ?? [];
       view.report(problems);
       if (hasErrors(problems)) return 1;
+      await ignoreInGit(out, "A saved plan of Conn3x");
       const advice = `Saved the plan to ${out}. To apply exactly this plan, run:`;
       const command = `conn3x apply ${[...engine.selectingOptions, out].join(" ")}`;
       // The command is not wrapped, so that it can be copied.

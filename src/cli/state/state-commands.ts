@@ -82,8 +82,20 @@ export const stateCommands: readonly CommandDefinition[] = [
     load: async () => (await import("../commands/state.ts")).runStateMv,
   }),
   command({
+    name: "state backup",
+    summary: "Save a private copy of the state",
+    description:
+      "The copy has mode 0600, is encrypted if the state is, and is ignored by Git. Its format is not upgraded. To restore it, use state push.",
+    args: [
+      { name: "PATH", description: "New file to write. Defaults to terraform.tfstate.WORKSPACE-TIME.backup" },
+    ],
+    options: [state, stateEngine, ...variableOptions],
+    load: async () => (await import("./state-backup.ts")).runStateBackup,
+  }),
+  command({
     name: "state pull",
     summary: "Print the raw state to standard output",
+    description: "The output is never encrypted. To keep a copy, use state backup.",
     options: [state, stateEngine, ...variableOptions],
     load: async () => (await import("../commands/state.ts")).runStatePull,
   }),

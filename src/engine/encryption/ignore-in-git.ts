@@ -1,4 +1,4 @@
-/** @module Keeps an unencrypted local state out of Git. Source: gitignore(5) and git-check-ignore(1). */
+/** @module Keeps an unencrypted local state, backups and saved plans out of Git. Source: gitignore(5) and git-check-ignore(1). */
 import { basename, dirname, join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { findWorkingTree } from "../../platform/files/checkout-directories.ts";
@@ -23,10 +23,37 @@ export async function ignoreStateInGit(
 ): Promise<string | undefined> {
   try {
     const { name, isRemote } = await resolveBackend(project.configuration, process.env, project.statePath);
+    if (isRemote || name === "" || findTree(name) === undefined) return undefined;
+    if ((await openKeyring(project, "state"))?.isEncrypting) return undefined;
+    return await ignoreInGit(name, "The Conn3x state", { listFiles: listStateFiles, isShared });
+  } catch {
+    return undefined;
+  }
+}
+
+interface IgnoreOptions {
+  /** Returns the patterns for a path. By default, only the path itself is ignored. */
+  readonly listFiles?: (path: string) => readonly string[];
+  /** See {@link ignoreStateInGit}. */
+  readonly isShared?: boolean;
+}
+
+/**
+ * Makes Git ignore a file that can contain secrets, unless it is tracked.
+ * @param subject names the file in a comment, such as `A saved plan of Conn3x`
+ * @returns the file that was changed. A missing Git or a read-only repository is not an error.
+ */
+export async function ignoreInGit(
+  name: string,
+  subject: string,
+  { listFiles = (path) => [path], isShared = false }: IgnoreOptions = {},
+): Promise<string | undefined> {
+  try {
+    const tree = findTree(name);
+    if (tree === undefined) return undefined;
     const directory = resolvePath(dirname(name)).target;
-    const tree = isRemote || name === "" || isExecutionForbidden() ? undefined : findWorkingTree(directory);
-    if (tree === undefined || (await openKeyring(project, "state"))?.isEncrypting) return undefined;
-    const paths = listStateFiles(join(directory, basename(name)));
+    const path = join(directory, basename(name));
+    const paths = listFiles(path);
     // Git also reports a negated pattern as a match, so the user's exception stays.
     const matches = (await runGit(tree, "check-ignore", "-v", "-n", "--", ...paths)).split("\n");
     const isMissing = (_: string, index: number) => matches[index]?.startsWith("::");
@@ -35,16 +62,20 @@ export async function ignoreStateInGit(
     const file = base
       ? ".gitignore"
       : resolve(tree, await runGit(tree, "rev-parse", "--git-path", "info/exclude"));
-    const escaped = paths[0]!.slice((base || tree).length).replace(/[\\*?[ ]/g, "\\$&");
-    const patterns = listStateFiles(escaped.replace(/[\r\n]/g, "?")).filter(isMissing);
+    const escaped = path.slice((base || tree).length).replace(/[\\*?[ ]/g, "\\$&");
+    const patterns = listFiles(escaped.replace(/[\r\n]/g, "?")).filter(isMissing);
     grantAccess(dirname(file), "write", "directory");
     makeDirectory(dirname(file));
-    appendFileSync(file, `\n# The Conn3x state can contain secrets.\n${patterns.join("\n")}\n`);
+    appendFileSync(file, `\n# ${subject} can contain secrets.\n${patterns.join("\n")}\n`);
     return file;
   } catch {
     return undefined;
   }
 }
+
+/** Returns the working tree that contains a file, or undefined if there is none or Git must not run. */
+const findTree = (path: string): string | undefined =>
+  isExecutionForbidden() ? undefined : findWorkingTree(resolvePath(dirname(path)).target);
 
 const listStateFiles = (path: string): readonly string[] => [
   ...["", ".backup", ".*.backup", ".history"].map((suffix) => path + suffix),

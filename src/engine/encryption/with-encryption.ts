@@ -5,7 +5,10 @@
 import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { createFailingBackend } from "../state/backend/failing-backend.ts";
+import { encodeToBuffer } from "../state/encode-text.ts";
+import type { StateFile } from "../state/state.ts";
 import { BackendError, type StateBackend } from "../state/state-backend.ts";
+import { serializeState } from "../state/write-state.ts";
 import type { Keyring } from "./keyring.ts";
 import type { EncryptionInputs, TargetName } from "./load-keyring.ts";
 
@@ -39,6 +42,18 @@ export async function prepareStateEncryption(
     if (!(error instanceof BackendError)) throw error;
     return () => createFailingBackend(error.diagnostic);
   }
+}
+
+/**
+ * Returns the content of a file that `state push` can restore. It is encrypted as the state would be.
+ * @throws BackendError if the key is unavailable
+ */
+export async function encodeBackup(state: StateFile, inputs: EncryptionInputs): Promise<Buffer | string> {
+  const clear = encodeToBuffer(serializeState(state));
+  const key = await (await openKeyring(inputs, "state"))?.getKey();
+  if (key === undefined) return clear;
+  const { encryptEnvelope } = await import("./keyring.ts");
+  return encryptEnvelope(key, clear, { serial: state.serial, lineage: state.lineage });
 }
 
 /** Returns functions that convert between the content of a plan and its file. Both throw a `BackendError`. */
