@@ -164,3 +164,5 @@ export { isLoginFailure } from "./host-lifecycle/forget-gone-host.ts";
 export { Rendezvous } from "./concurrency.ts";
 export { separateRunsError, findSharedRun } from "./operations/shared-run.ts";
 export { findDisabledInspection } from "./objects/find-disabled-inspection.ts";
+export { findUnchangedSettings, recordAppliedInputs } from "./stored/applied-inputs.ts";
+export { createSlowHasher } from "./stored/secret-hash.ts";

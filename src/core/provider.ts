@@ -143,6 +143,8 @@ export interface PlanRequest {
    * if the host is up to date, so that handlers still run.
    */
   readonly unsettled?: boolean;
+  /** The write-only settings that are unknown in `config`, but that the engine knows to have their applied values. */
+  readonly unchangedSecrets?: readonly string[];
   /**
    * Whether a new object may take computed values from another instance that manages it. The engine must then apply
    * the plan without planning the instance again. Defaults to false.

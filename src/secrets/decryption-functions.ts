@@ -5,9 +5,11 @@ import {
   decryptAgeFile,
   decryptAnsibleVaultFile,
   decryptSopsFile,
+  type EncryptedFileFormat,
   previewOpaqueFile,
   previewSopsFile,
 } from "./encrypted-files.ts";
+import { ageResource, ansibleVaultResource, sopsResource } from "./ephemeral/file-resources.ts";
 
 const pathParameter = (description: string) => ({ name: "path", type: stringType, description });
 
@@ -108,6 +110,13 @@ locals {
 ];
 
 const qualifiedNames = decryptionFunctions.map(({ name }) => `provider::conn3x::${name}`);
+
+/** The format of the file that each function or ephemeral resource type decrypts. */
+export const encryptedFileFormats: ReadonlyMap<string, EncryptedFileFormat> = new Map(
+  [...qualifiedNames, ...[sopsResource, ageResource, ansibleVaultResource].map(({ type }) => type)].map(
+    (name) => [name, name.includes("sops") ? "sops" : "opaque"],
+  ),
+);
 
 /** Checks whether a qualified function name, such as `provider::conn3x::sops`, belongs to a function that decrypts. */
 export const isDecryptionFunction = (name: string): boolean => qualifiedNames.includes(name);

@@ -6,7 +6,7 @@
  * resolve a relative path against `directory`, and expand a leading `~`. The caller must mark the result as sensitive.
  */
 
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { resolve } from "node:path";
 import { decodeText, isEncodingError } from "../diagnostics/decode-text.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
@@ -21,7 +21,7 @@ import { findAgeIdentities } from "./age/identities.ts";
 import { decryptVaultDocument } from "./ansible-vault.ts";
 import { type ContentEncoding, encodeContent } from "./content-encoding.ts";
 import { DecryptionError } from "./decryption-error.ts";
-import { decryptSops, previewSops } from "./sops/decrypt-sops.ts";
+import { decryptSops, previewSops, toEncryptedDocument } from "./sops/decrypt-sops.ts";
 import { parseSopsFile } from "./sops/sops-file.ts";
 
 export interface EncryptedFile {
@@ -62,6 +62,38 @@ export const previewSopsContent = (file: EncryptedFile): Plain =>
     value: previewSops(parseSopsFile(decodeText(file.content), file.path)),
     secrets: [],
   }));
+
+/** Whether a file is encrypted value by value with sops, or is only compared as a whole. */
+export type EncryptedFileFormat = "sops" | "opaque";
+
+/**
+ * Returns the ciphertext of a file, or undefined if the file is unreadable. This needs no key.
+ * @returns the result of {@link parseSopsCiphertext} for a sops file, and otherwise a hash of the content
+ */
+export function readCiphertext(
+  format: EncryptedFileFormat,
+  path: string,
+  directory: string,
+): Plain | undefined {
+  try {
+    const file = readFile(path, directory);
+    return format === "sops" ? parseSopsCiphertext(file) : hash("sha256", file.content);
+  } catch (error) {
+    if (error instanceof DecryptionError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the document in a sops file with its values still encrypted, or a hash for the binary format. */
+export const parseSopsCiphertext = (file: EncryptedFile): Plain =>
+  computeOnce(file, "ciphertext", () => {
+    const parsed = parseSopsFile(decodeText(file.content), file.path);
+    // A saved plan stores the result as JSON, which has no large integers.
+    const json = JSON.stringify(toEncryptedDocument(parsed), (_, value) =>
+      typeof value === "bigint" ? `integer ${value}` : value,
+    );
+    return { value: parsed.format === "binary" ? hash("sha256", json) : JSON.parse(json), secrets: [] };
+  });
 
 /** Checks that a file can be read, and returns an unknown value. This needs no key. */
 export function previewOpaqueFile(path: string, directory: string): Plain {

@@ -4,6 +4,7 @@ export type { ContentEncoding } from "./content-encoding.ts";
 export { DecryptionError } from "./decryption-error.ts";
 export {
   decryptionFunctions,
+  encryptedFileFormats,
   isDecryptionFunction,
   mentionsDecryptionFunction,
 } from "./decryption-functions.ts";
@@ -12,7 +13,10 @@ export {
   decryptAnsibleVaultFile,
   decryptSopsContent,
   decryptSopsFile,
+  type EncryptedFileFormat,
+  parseSopsCiphertext,
   previewSopsContent,
+  readCiphertext,
 } from "./encrypted-files.ts";
 export { ephemeralResourceTypes } from "./ephemeral/ephemeral-resource-types.ts";
 export { inventoryLayoutDepth, isVaultedInventoryCall } from "./inventory-call.ts";

@@ -41,6 +41,7 @@ const privateData: Required<PrivateData> = {
   kept: [[]],
   readAt: "",
   secrets: new Map([["", ""]]),
+  inputs: new Map([["", ""]]),
   exact: new Map([["", ""]]),
   unsettled: true,
   claimed: [""],

@@ -50,7 +50,7 @@ const layers = parseTable({
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh host/login
     host/inventory host/rollout revision core plugins`,
   engine: `values values/schema diagnostics platform/files platform/v8 platform/http platform/process lang/regexp lang/hcl lang/eval
-    host/ssh host/login host/inventory host/rollout secrets/vault revision compiler core survey survey/report`,
+    lang/jinja secrets host/ssh host/login host/inventory host/rollout secrets/vault revision compiler core survey survey/report`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
   "engine/history":

@@ -15,7 +15,12 @@ import { SourceFile } from "../../diagnostics/source.ts";
 import type { VariableInput } from "../../engine/index.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import { DecryptionError, decryptSopsContent, previewSopsContent } from "../../secrets/index.ts";
+import {
+  DecryptionError,
+  decryptSopsContent,
+  parseSopsCiphertext,
+  previewSopsContent,
+} from "../../secrets/index.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { fromPlain, isPlainObject, type Plain } from "../../values/plain-data.ts";
 import { dynamicType } from "../../values/type.ts";
@@ -46,7 +51,15 @@ export function decryptVariables(
   try {
     const structure = previewSopsContent(file);
     if (isPlainObject(structure)) names = names.filter((name) => Object.hasOwn(structure, name));
-    if (isCheckoutUntrusted()) return leaveUnknown(untrustedWarning(path));
+    const ciphertexts = parseSopsCiphertext(file);
+    const withCiphertext = (input: VariableInput): VariableInput => ({
+      ...input,
+      ciphertext: isPlainObject(ciphertexts) ? ciphertexts[input.name]! : `${input.name} in ${ciphertexts}`,
+    });
+    if (isCheckoutUntrusted()) {
+      const unknown = leaveUnknown(untrustedWarning(path));
+      return { ...unknown, inputs: unknown.inputs.map(withCiphertext) };
+    }
     const decrypted = toInputs(decryptSopsContent(file), path);
     if (decrypted === undefined) return createFailedResult(invalidContentError(path));
     const inputs = decrypted.filter(({ name }) => declared?.has(name) ?? true);
@@ -60,7 +73,7 @@ export function decryptVariables(
       ...(undeclared.length > 0 ? [undeclaredWarning(path, undeclared)] : []),
       ...(visible.length > 0 ? [notSensitiveWarning(path, visible)] : []),
     ];
-    return { inputs, diagnostics, incomplete: false };
+    return { inputs: inputs.map(withCiphertext), diagnostics, incomplete: false };
   } catch (error) {
     if (!(error instanceof DecryptionError)) throw error;
     return leaveUnknown(

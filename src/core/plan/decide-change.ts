@@ -19,9 +19,10 @@ import {
 import { decideWithHold, type HeldPlanInput } from "../../revision/hold.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { getFields } from "../../values/nested-values.ts";
+import { getFields, setPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
-import { isNull, type Value } from "../../values/value.ts";
+import { isNull, mapValue, stringValue, type Value } from "../../values/value.ts";
 import { decideOnce } from "../caching/cached-decision.ts";
 import { getPlanSchema } from "../later-edits/plan-edits.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -42,8 +43,8 @@ export async function decideChange(
   const { config, prior } = request;
   if (isNull(config)) return decideDelete(prior, { kind: "removed" });
   const tree = await readLocalTree(kind, config, context.localTrees);
-  const edits = isNull(prior) ? [] : await writeOnlyEdits(context.hashes, kind, { config, prior }, data);
-  const input = toPlanInput(request, data, edits);
+  const edits = isNull(prior) ? [] : await writeOnlyEdits(context.hashes, kind, request, data);
+  const input = toPlanInput({ ...request, config: withPlaceholders(request) }, data, edits);
   const outcome = decideWith(context, kind, input, data, local, tree);
   if (edits.length === 0) return outcome;
   const objects = { prior, applied: input.lastApplied, planned: outcome.planned };
@@ -52,6 +53,16 @@ export async function decideChange(
     ? outcome
     : decideWith(context, kind, { ...input, sameSecrets }, data, local, tree);
 }
+
+/** Makes the unchanged write-only settings known. A decision depends only on whether such a setting is set. */
+const withPlaceholders = ({ config, unchangedSecrets = [] }: PlanRequest): Value =>
+  unchangedSecrets.reduce(
+    (result, name) =>
+      setPath(result, at(name), ({ type }) =>
+        type.kind === "map" ? mapValue(type.element, new Map()) : stringValue("(unchanged)"),
+      ),
+    config,
+  );
 
 /**
  * Returns the result of {@link decideChange} for a configured instance, or undefined if the instance has local files or

@@ -55,6 +55,8 @@ export interface PrivateData {
   readonly readAt?: string;
   /** The scrypt hashes of the last applied write-only values, keyed by setting name. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** The records of the settings that come from encrypted files, keyed by setting name. See `applied-inputs.ts`. */
+  readonly inputs?: ReadonlyMap<string, string>;
   /**
    * The exact values that settings resolved to on the host, such as the full version of a package, keyed by setting
    * name.
@@ -127,6 +129,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.kept?.length) json.kept = data.kept;
   if (data.readAt !== undefined) json.read_at = data.readAt;
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
+  if (data.inputs?.size) json.inputs = Object.fromEntries(data.inputs);
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
   if (data.editedFiles?.size) json.edited_files = editedFilesToJson(data.editedFiles);
   if (data.changeRecords !== undefined) json.change_records = data.changeRecords;
@@ -180,6 +183,7 @@ function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData 
     ...(json.missing === true && { hiddenDrift: "missing" }),
     created: Array.isArray(json.created) ? json.created.filter(isStoredKey) : [],
     secrets: toStringMap(json.secrets),
+    ...(json.inputs !== undefined && { inputs: toStringMap(json.inputs) }),
     ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),
     ...(json.edited_files === undefined ? {} : { editedFiles: editedFilesFromJson(json.edited_files) }),
     ...(json.unsettled === true ? { unsettled: true } : {}),

@@ -21,6 +21,7 @@ import {
 import { ignoreSecretChangesName } from "../../values/schema/credential-settings.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
+import type { PlanRequest } from "../provider.ts";
 import { withConfiguredValues } from "../terraform-value-conversion.ts";
 import type { PrivateData } from "./private-data.ts";
 import { computeFingerprint, readFingerprint } from "./secret-fingerprint.ts";
@@ -75,7 +76,7 @@ export const hasSecretForm = ({ schema }: Pick<Kind, "schema">, object: Value): 
 export async function writeOnlyEdits(
   hashes: SecretHasher,
   { schema }: Pick<Kind, "schema">,
-  { config, prior }: { readonly config: Value; readonly prior: Value },
+  { config, prior, unchangedSecrets }: Pick<PlanRequest, "config" | "prior" | "unchangedSecrets">,
   { secrets }: PrivateData,
 ): Promise<readonly PropertyChange[]> {
   const fields = getFields(config);
@@ -88,6 +89,7 @@ export async function writeOnlyEdits(
     const { credential, hostEffect } = schema.attributes[name]!;
     // A handler may have a credential without a hash.
     const wasSet = credential ? (getFields(prior)?.get(intact)?.data ?? null) !== null : stored !== undefined;
+    if (wasSet && unchangedSecrets?.includes(name)) continue;
     // `ignore_changes` passes null for a write-only setting, so a missing credential must not run the step.
     if (isNull(value) && (!wasSet || credential)) continue;
     if (credential && fields.get(ignoreSecretChangesName)?.data === true) continue;

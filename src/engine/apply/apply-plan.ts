@@ -46,7 +46,7 @@ async function applyChanges(options: ApplyOptions): Promise<ApplyOutcome> {
   });
   await runTasks(context, work);
   await options.afterLastTask?.(context);
-  storeFinalResults(context);
+  await storeFinalResults(context);
   const closed = await store.close();
   reportAll({ ...context, events: options.events }, [...closed, ...(await events.finish())]);
   reportAll({ ...context, events: options.events }, (await provider.runFinalChecks?.()) ?? []);

@@ -23,11 +23,12 @@ import {
 import type { StateOutput } from "../state/state.ts";
 import { encodeOutput, outputValue } from "../state/stored-object.ts";
 import { type ApplyContext, isRecreated, locateDiagnostics, reportAll } from "./apply-context.ts";
+import { storeAppliedInputs } from "./store-applied-inputs.ts";
 import { storeBarriers } from "./store-barriers.ts";
 import { updateDivisions } from "./update-divisions.ts";
 
-/** Saves the outputs and check results after the last task. */
-export function storeFinalResults(context: ApplyContext): void {
+/** Saves the outputs, the check results and the applied inputs after the last task. */
+export async function storeFinalResults(context: ApplyContext): Promise<void> {
   const { mode, isPartial = false, coverage } = context.decided.plan;
   if (coverage?.failed && hasGlobalValues(context))
     context.counter.reportAll([excludedHostsError(coverage.failed)]);
@@ -35,6 +36,7 @@ export function storeFinalResults(context: ApplyContext): void {
   if (changesOutputs && hasGlobalValues(context)) storeOutputs(context);
   storeChecks(context);
   storeBarriers(context);
+  await storeAppliedInputs(context);
   context.store.reencrypt();
 }
 

@@ -6,8 +6,10 @@
 import { mayDecryptFiles } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { type InstanceKey, splitResourceAddress } from "../../values/address.ts";
 import { isNull } from "../../values/value.ts";
+import { InputTracer } from "../evaluate/ciphertexts/input-tracer.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
@@ -236,6 +238,7 @@ function createPlanningState(
     values,
     scopes,
     evaluator: new CachingEvaluator(scopes),
+    inputTracer: isCheckoutUntrusted() ? InputTracer.create(options.loaded, scopes) : undefined,
     unapplied: new NeverAppliedInstances(),
     expansions: new Map(),
     planned: new Map(),

@@ -29,6 +29,8 @@ export interface EvaluatedInstanceConfig {
   readonly config: Value;
   /** The paths in `config` that were marked as sensitive or ephemeral. */
   readonly marks: readonly ValuePathWithMarks[];
+  /** See `PlanRequest.unchangedSecrets`. */
+  readonly unchangedSecrets?: readonly string[] | undefined;
 }
 
 /**

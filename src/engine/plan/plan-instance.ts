@@ -21,6 +21,7 @@ import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { boolValue, isNull, nullValue, type Value } from "../../values/value.ts";
+import type { InputTracer } from "../evaluate/ciphertexts/input-tracer.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
@@ -45,6 +46,7 @@ import { withRequestedRun } from "./requested-handlers.ts";
 import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
 import { destroyPreventedError } from "./stored/plan-instance-deletion.ts";
 import { isHeldMissing, type RefreshedInstance } from "./stored/refresh.ts";
+import { withUnchangedSettings } from "./undecrypted-settings.ts";
 
 /** The inputs for planning one resource instance. */
 export interface InstanceToPlan {
@@ -76,6 +78,8 @@ export interface InstanceToPlan {
   readonly replacing: Reason | undefined;
   /** Whether the instance edits a file that an earlier step no longer delivers. See `orphaned-edits.ts`. */
   readonly isOrphanedEdit?: boolean;
+  /** Is present only with `-untrusted`, where the values of encrypted files are unknown. */
+  readonly inputTracer?: InputTracer | undefined;
   /** Deduplicates SSH settings, so that instances on the same host share one copy in memory. */
   readonly share: ValueInterner;
   /** Returns the planned changes of the instances that this instance refers to. */
@@ -116,9 +120,10 @@ export async function planInstance(
   const before = unmetPreconditions(loaded, self, scopes);
   if (!report(withLocation(conditionErrors(before)))) return undefined;
   const accesses: RecordedResourceReference[] = [];
-  const configured = instance.validated ?? evaluateCachedConfig(instance, evaluator, accesses, report);
-  if (configured === undefined) return undefined;
-  const { marks } = configured;
+  const evaluated = instance.validated ?? evaluateCachedConfig(instance, evaluator, accesses, report);
+  if (evaluated === undefined) return undefined;
+  const configured = withUnchangedSettings(instance, evaluated);
+  const { marks, unchangedSecrets } = configured;
   const config = internLogin(configured.config, subject.host, instance.share);
   const stored = findExistingObject(instance, config);
   const hide = (reported: readonly Diagnostic[]) => withoutSecrets(reported, config, marks);
@@ -129,7 +134,7 @@ export async function planInstance(
   if (addressWarning !== undefined) problems.report(addressWarning);
   const dependencies = stored === undefined ? [] : instance.dependencies({ accesses, subject });
   const forced = stored && forcedReplacement(stored, getReplaceReason(instance, stored.object, config));
-  const input = { forced, instance, config, marks, existing: stored, dependencies };
+  const input = { forced, instance, config, marks, unchangedSecrets, existing: stored, dependencies };
   const { existing, ...responses } = await requestPlans(provider, input);
   const unmet = [...responses.first.diagnostics, ...responses.final.diagnostics].find(isHeldNeed);
   if (unmet !== undefined) {
@@ -363,6 +368,7 @@ async function requestPlans(
     ...(instance.removals?.length && { removals: instance.removals }),
     ...(instance.checksRunConditions && { checksRunConditions: true }),
     ...(instance.recordableAs && { recordableAs: instance.recordableAs }),
+    ...(input.unchangedSecrets?.length && { unchangedSecrets: input.unchangedSecrets }),
     ...(instance.joinsRun && { joinsRun: true }),
     ...(forced === undefined && { mayInherit: true }),
   };

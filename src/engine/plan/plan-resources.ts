@@ -275,6 +275,7 @@ function expandInstances(
       self,
       validated: planning.validated.get(subject.address),
       share: planning.share,
+      inputTracer: planning.inputTracer,
       dependencies,
       refreshed,
       interruptedCreate: planning.interruptedCreates.get(address)?.get(key),

@@ -3,6 +3,7 @@
 import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
+import type { InputTracer } from "../evaluate/ciphertexts/input-tracer.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
@@ -75,6 +76,8 @@ export interface PlannerWorkingState extends Omit<PlanningOptions, "interruptedC
   readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
   readonly evaluator: CachingEvaluator;
+  /** Is present only with `-untrusted`. */
+  readonly inputTracer: InputTracer | undefined;
   readonly reads: PlannedDataSourceRead[];
   readonly unapplied: NeverAppliedInstances;
   readonly expansions: Map<string, InstanceExpansion>;

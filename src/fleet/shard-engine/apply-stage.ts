@@ -166,7 +166,7 @@ async function runStage(
   await runTasks(context, groups);
   await procedure?.finish(context);
   const isLast = schedule.lastStageOf.get(options.shard) === stage;
-  if (isLast) storeFinalResults(context);
+  if (isLast) await storeFinalResults(context);
   const isReadNow = (instance: PlannedInstance) =>
     schedule.stageOf.get(getStageKey(schedule, instance, "apply")) === stage;
   journal.write(

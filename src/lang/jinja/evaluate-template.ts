@@ -5,6 +5,7 @@ import { JinjaError, type JinjaLocation } from "./jinja-error.ts";
 import { Marker } from "./python/marker.ts";
 import { toText } from "./python/to-text.ts";
 import { omit, type PythonObject, type Scalar, type Value } from "./python/value.ts";
+import { lookupFunctions } from "./runtime/globals.ts";
 import { finalize, type JinjaData } from "./runtime/output.ts";
 import {
   limitEvaluation,
@@ -150,6 +151,23 @@ export function scanTemplateFile(path: string, options: ScanOptions = {}): Templ
   const searchPath = SearchPath.forTemplate(path, options.searchPath, options.readFile);
   return scan(origin, searchPath, (scanner) =>
     scanner.scanSource(searchPath.readMain(path).text, origin, getSyntax(options, origin), false),
+  );
+}
+
+/**
+ * Returns the texts of a template and of all files that it includes, imports or extends. The result is undefined if the
+ * template may read other files, because it computes a name or uses a lookup.
+ */
+export function listTemplateFiles(
+  path: string,
+  directories: readonly string[],
+): readonly string[] | undefined {
+  const { isComplete, files, expressions } = scanTemplateFile(path, { searchPath: directories });
+  const usesLookup = expressions.some((node) => node.kind === "name" && lookupFunctions.includes(node.name));
+  if (!isComplete || usesLookup) return undefined;
+  const searchPath = SearchPath.forTemplate(path, directories);
+  return limitEvaluation({ file: path, line: 1 }, () =>
+    [path, ...files].map((file) => searchPath.readMain(file).text),
   );
 }
 

@@ -11,6 +11,7 @@ export {
   type JinjaOptions,
   type JinjaScalar,
   type JinjaValue,
+  listTemplateFiles,
   renderTemplateFile,
   type ScanOptions,
   scanString,

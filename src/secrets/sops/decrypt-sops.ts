@@ -37,8 +37,12 @@ export function decryptSops(
   };
 }
 
+/** Returns the document of a file without decrypting its values. */
+export const toEncryptedDocument = ({ format, data }: SopsFile): Plain =>
+  toPlainData(data, format === "yaml");
+
 /** Returns the value that {@link decryptSops} would return, but with an unknown value for each encrypted one. */
-export function previewSops({ format, data }: SopsFile): Plain {
+export function previewSops(file: SopsFile): Plain {
   const isComment = (item: Plain): boolean =>
     isEncryptedValue(item) && String(item).endsWith("type:comment]");
   const hide = (plain: Plain): Plain => {
@@ -47,7 +51,7 @@ export function previewSops({ format, data }: SopsFile): Plain {
       return Object.fromEntries(Object.entries(plain).map(([key, item]) => [key, hide(item)]));
     return isEncryptedValue(plain) ? new Unknown() : plain;
   };
-  return format === "binary" ? new Unknown() : hide(toPlainData(data, format === "yaml"));
+  return file.format === "binary" ? new Unknown() : hide(toEncryptedDocument(file));
 }
 
 function decryptTree(file: SopsFile, path: string, encoding: ContentEncoding): SopsNode {

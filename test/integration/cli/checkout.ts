@@ -20,7 +20,7 @@ import { bundleProgram, type Program } from "../../support/program.ts";
 export type Files = Readonly<Record<string, string | { readonly link: string }>>;
 
 /** Creates an empty `checkout`, `outside` and `home` for each test. Call it once at the top of a test file. */
-export function useCheckout() {
+export function useCheckout(loadProgram: () => Program | Promise<Program> = bundleProgram) {
   let program: Program;
   let host: DemoHost;
   let base: string;
@@ -33,7 +33,7 @@ export function useCheckout() {
     }
   };
   beforeAll(async () => {
-    [program, host] = await Promise.all([bundleProgram(), startDemoHost()]);
+    [program, host] = await Promise.all([loadProgram(), startDemoHost()]);
   });
   afterAll(() => host.close());
   beforeEach(() => {

@@ -12,6 +12,7 @@ import { createScope } from "../../../lang/eval/scope.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { Path } from "../../../values/path.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 import type { Type } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";
@@ -167,6 +168,8 @@ export interface VariableInput {
    * - `broken` is not parsed and gives an unknown value, because a problem has already been reported for it.
    */
   readonly form?: "raw" | "expression" | "decrypted" | "broken";
+  /** The value as it is in a sops file. It is present whether or not the file was decrypted. */
+  readonly ciphertext?: Plain;
   /** The origin of the value as shown in messages, such as `-var`, `TF_VAR_workers` or a file name. */
   readonly source: string;
   /**
