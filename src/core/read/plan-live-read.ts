@@ -132,10 +132,9 @@ async function obtainResults(
     : found;
 }
 
-/** Checks whether a read returns the content of a file without stating whether that is secret. */
+/** Checks whether a read returns the content of a file, which it refuses if the file may be secret. */
 const mayRefuse = ({ read, liveRead }: LiveReadKind, planned: Value): boolean =>
   read.query.hidesResponse === true &&
-  getFields(planned)!.get("sensitive")?.data === null &&
   liveRead.listWatchedPaths(plainObject(withValues(planned, liveRead.results, nullValue))) !== undefined;
 
 const isRefusal = ({ code }: Diagnostic): boolean => code === "sensitivity-unset";
