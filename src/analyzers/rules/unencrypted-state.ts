@@ -1,7 +1,9 @@
 /** @module The `unencrypted-state` rule reports sensitive values that would be stored in a state that is not encrypted. */
+
 import { providerSchema } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { generatedSettings, listSensitiveSettings } from "./instance-helpers.ts";
+import type { ResourceChange } from "../analyzer.ts";
+import { generatedSettings, getKindName, listSensitiveSettings } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const encryptionAdvice = "encrypt the state with an encryption block";
@@ -38,8 +40,7 @@ export const unencryptedState: BuiltInRule = {
         // A condition reveals no secret, and a copy of a setting is reported at the setting itself.
         const isCopy = generatedSettings.includes(name) || (computed && !optional);
         if (writeOnly !== undefined || type?.kind === "bool" || isCopy) continue;
-        const alternative =
-          `secret_${name}` in attributes ? `Use "secret_${name}" instead, or` : "To protect it,";
+        const alternative = adviseOnSetting(resource, name, attributes);
         yield {
           address: resource.address,
           path: [name],
@@ -53,3 +54,10 @@ export const unencryptedState: BuiltInRule = {
       };
   },
 };
+
+/** Returns the start of the advice. A `template` step compiles to a `file`, but has `secret` instead of `secret_content`. */
+function adviseOnSetting(resource: ResourceChange, name: string, attributes: object): string {
+  if (!(`secret_${name}` in attributes)) return "To protect it,";
+  const mayBeTemplate = getKindName(resource) === "file" && resource.conn3x.circuit !== null;
+  return `Use "secret_${name}" instead${mayBeTemplate ? " (in a template step, set secret = true)" : ""}, or`;
+}

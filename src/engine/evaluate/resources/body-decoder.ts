@@ -227,7 +227,7 @@ const convertStoredAttribute: SettingConverter = (name, value, schema, range, re
 
 const ephemeralSettingError = (name: string, range: SourceRange): Diagnostic =>
   ephemeralValueError(
-    `"${name}" is stored in the state, so it cannot have an ephemeral value. Ephemeral values are allowed in write-only settings such as secret_content and secret_environment, in the provider configuration, and in login secrets (such as private_key and password) of circuits in the root module.`,
+    `"${name}" is stored in the state, so it cannot have an ephemeral value. Ephemeral values are allowed in write-only settings such as secret_content and secret_environment, in a template step with secret = true, in the provider configuration, and in login secrets (such as private_key and password) of circuits in the root module.`,
     range,
   );
 
