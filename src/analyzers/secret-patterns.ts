@@ -4,6 +4,7 @@
  */
 
 import { isJsonObject } from "../values/json/json-tree.ts";
+import { privateKeyPattern } from "../values/secrets/private-keys.ts";
 import type { Json } from "./analyzer.ts";
 import { asPlainString } from "./input/redact.ts";
 
@@ -24,10 +25,7 @@ const value = String.raw`("[^"\n]{1,500}"|'[^'\n]{1,500}'|[^\s"',;&]{1,500})`;
  * the entire match is.
  */
 export const secretPatterns: readonly (readonly [description: string, pattern: RegExp])[] = [
-  [
-    "a private key",
-    /-----BEGIN [A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----(?:\s|\\n){1,80}[A-Za-z0-9+/][A-Za-z0-9+/=\s]{20,20000}/g,
-  ],
+  ["a private key", new RegExp(privateKeyPattern, "g")],
   ["a WireGuard key", /\b(?:Private|Preshared)Key {0,9}= {0,9}([A-Za-z0-9+/]{43}=)/g],
   [
     "an access token",

@@ -141,6 +141,8 @@ export interface PlannedChange {
   readonly unreached?: boolean;
   /** The instance's metadata from the state. It is absent if the instance is not in the state. */
   readonly prior?: PriorInstanceMetadata;
+  /** Set on the copy that `-show-sensitive` displays. */
+  readonly isRevealed?: true;
   /** The stored object before the refresh. It is present only if the refresh found a difference. */
   readonly stored?: Value;
   /** The object after the refresh, or a null value for a create. Sensitive parts are marked. */

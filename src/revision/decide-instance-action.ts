@@ -128,7 +128,7 @@ export function decide(kind: PlannableResourceType, input: InstancePlanInput): P
     return decideSkipped(kind, config, input);
   // An instance that was skipped by `when = false` has a state entry but nothing on the host, so plan it as a create.
   if (prior === undefined || (kind.role === "step" && wasSkipped(prior)))
-    return decideCreate(kind, config, prior);
+    return decideCreate(kind, config, prior, input.sensitive);
   return decideExisting(kind, input, config, prior);
 }
 
@@ -154,9 +154,11 @@ function decideCreate(
   kind: PlannableResourceType,
   config: ResourceAttributesAndBlocks,
   prior: ResourceAttributesAndBlocks | undefined,
+  sensitive: readonly Path[] | undefined,
 ): PlannedValuesAndAction {
   const noIgnoredSettings = new Set<string>();
   const { planned, diagnostics } = runPlanHook(kind, config, {
+    sensitive,
     prior: undefined,
     applied: undefined,
     externallyManaged: noIgnoredSettings,
@@ -221,7 +223,7 @@ function decideExisting(
     rewritten,
     ...(exact && { exact }),
   };
-  const custom = runPlanHook(kind, owned.config, before, input.elsewhere);
+  const custom = runPlanHook(kind, owned.config, { ...before, sensitive: input.sensitive }, input.elsewhere);
   const diagnostics = [...owned.diagnostics, ...custom.diagnostics];
   const planned = custom.planned;
   const compared = compareObjects(kind.schema, {
@@ -311,7 +313,7 @@ function runPlanHook(
   config: ResourceAttributesAndBlocks,
   before: Pick<
     ResourceDiffInput,
-    "prior" | "applied" | "externallyManaged" | "exact" | "isUnfinished" | "rewritten"
+    "prior" | "applied" | "externallyManaged" | "exact" | "isUnfinished" | "rewritten" | "sensitive"
   >,
   elsewhere = false,
 ): PlanHookResult {

@@ -59,6 +59,8 @@ export interface ResourceDiffInput {
   readonly isUnfinished?: boolean;
   /** The write-only settings that have been edited since the last apply. */
   readonly rewritten?: ReadonlySet<string>;
+  /** The paths that the engine reports as sensitive. */
+  readonly sensitive?: readonly Path[] | undefined;
 }
 
 /**
@@ -78,6 +80,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   readonly #planned: Map<string, Value>;
   readonly #forced: Path[] = [];
   readonly #rewritten: ReadonlySet<string> | undefined;
+  readonly #sensitive: readonly Path[];
   readonly #diagnostics: Diagnostic[] = [];
 
   /** Whether an earlier update of the instance started and did not succeed. */
@@ -93,6 +96,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
     this.#externallyManaged = instance.externallyManaged;
     this.#exact = instance.exact;
     this.#rewritten = instance.rewritten;
+    this.#sensitive = instance.sensitive ?? [];
     this.#planned = planned;
     this.isUnfinished = instance.isUnfinished ?? false;
   }
@@ -103,6 +107,13 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
    */
   isIgnored(name: DeclaredAttributeName<S>): boolean {
     return this.#externallyManaged.has(name);
+  }
+
+  /** Checks whether a setting has a sensitive value, in whole or in part. */
+  isSensitive(name: DeclaredAttributeName<S>): boolean {
+    return this.#sensitive.some(
+      ([step]) => step !== undefined && "attribute" in step && step.attribute === name,
+    );
   }
 
   /** Checks whether a write-only setting has been set, removed or given another value since the last apply. */

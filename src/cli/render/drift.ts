@@ -23,6 +23,7 @@ import {
 } from "./circuits/row-grouping.ts";
 import { describeCoverage } from "./circuits/targeting-and-rollout-lines.ts";
 import { formatCount } from "./format-count.ts";
+import { hidePrivateKeys } from "./hide-private-keys.ts";
 import { renderUnmanagedParts, summarizeUnmanaged } from "./unmanaged.ts";
 import {
   collectHosts,
@@ -78,7 +79,7 @@ export function renderDrift(plan: Plan, options: PlanSectionRenderOptions): stri
 
 export const createDriftListing = (changes: readonly PlannedChange[]): DescribedInstanceList => ({
   changes,
-  describe: describeInstance,
+  describe: (change, expand) => describeInstance(hidePrivateKeys(change), expand),
   verb: findPendingInstances(changes).length === 0 ? "drifted" : "drifted or pending",
 });
 

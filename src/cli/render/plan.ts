@@ -15,6 +15,7 @@ import { renderPlanSummary } from "./circuits/summary-counts.ts";
 import { describeCoverage, renderRolloutOrder } from "./circuits/targeting-and-rollout-lines.ts";
 import { findDriftedInstances, renderDrift } from "./drift.ts";
 import { foldChanges, formatAddressWithoutHost, type GroupedPlanEntry } from "./group-identical-changes.ts";
+import { hidePrivateKeys } from "./hide-private-keys.ts";
 import { suggestOnboarding } from "./onboarding-text.ts";
 import { type ChangeSymbol, formatLine, markColor } from "./plan-line.ts";
 import { getActionMark } from "./resource-block.ts";
@@ -101,7 +102,10 @@ const lastKey = /\[(?:\d+|"(?:[^"\\]|\\.)*")\]$/;
 
 /** Renders changes as resource blocks in the style of OpenTofu. Returns an empty string if nothing changes. */
 export function renderResources(changes: readonly PlannedChange[], options: PlanRenderOptions): string {
-  const entries = foldChanges(changes, options);
+  const entries = foldChanges(
+    changes.map((one) => (isNoOp(one) ? one : hidePrivateKeys(one))),
+    options,
+  );
   const shown = entries.map((entry) => `${renderEntry(entry, options)}\n\n`).join("");
   return entries.length === 0 ? "" : `\n${renderLegend(entries, options.colors)}\n${shown}`;
 }

@@ -28,8 +28,7 @@ import {
 } from "../adoption/verify-adopted-object.ts";
 import { requestCopies } from "../copies/request-copies.ts";
 import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
-import { refuseExposure } from "../exposure/file-exposure.ts";
-import { readStepExposure } from "../exposure/plan-exposure.ts";
+import { protectStepSecrets } from "../exposure/protect-step-secrets.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { getUpdateOwnership, isWrittenByAnother, leavesPriorObject } from "../ownership/get-ownership.ts";
@@ -122,12 +121,11 @@ const recordedResult = ({ kind }: DecodedStep, found: ReadResult<unknown>): Conv
 /** Reads the object of a step, and checks its paths in the same round trip. */
 export async function readBeforeApply(work: DecodedStep): Promise<ReadResult<unknown>> {
   const { context, session, kind, desired, request } = work;
-  const [found, paths, exposure] = await Promise.all([
+  const [found, paths] = await Promise.all([
     context.facts.read(session, kind, desired, "act"),
     checkPaths(context, session, kind.schema, plainObject(request.config)),
-    readStepExposure(work, request),
   ]);
-  Object.assign(work.pathCheck, { paths, exposure });
+  work.pathCheck.paths = paths;
   return found;
 }
 
@@ -166,7 +164,7 @@ export async function mayHaveConverged(work: DecodedStep, found: ReadResult<unkn
 export async function decideOperations(
   work: DecodedStep,
   found: ReadResult<unknown>,
-  paths: readonly CheckedPath[] = [],
+  paths?: readonly CheckedPath[],
 ) {
   const { kind, request, stored, data } = work;
   const removals = getPlannedRemovals(work, work.plannedData);
@@ -192,10 +190,10 @@ export async function decideOperations(
     ownership: stored && getUpdateOwnership(work, { ...request, data, facts: getFacts(found) }),
   });
   const keepsRevision = typeof plainObject(request.planned).revision === "string";
-  const allowed = refuseExposure(work.pathCheck.exposure, wanted);
+  const allowed = paths === undefined ? wanted : await protectStepSecrets(work, getFacts(found), wanted);
   const operations = enforcePathRule(
     { kind, found, operations: allowed, isNew: stored === undefined, keepsRevision },
-    paths,
+    paths ?? [],
   );
   assertKeepsUnseenFiles(work, found, operations);
   if (operations.length > 0) assertMayChange(work, desired, found);

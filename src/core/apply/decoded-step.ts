@@ -14,7 +14,6 @@ import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { ChangeRecord } from "../change/change-records.ts";
 import { createProgress, type HostChange } from "../change/host-change.ts";
-import type { FileExposure } from "../exposure/file-exposure.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { listClaimsOnHost, type StepScope } from "../ownership/step-scope.ts";
@@ -45,8 +44,8 @@ export interface DecodedStep extends GuardedStep, HostChange {
   readonly changeRecord: ChangeRecord;
   /** The findings of a create's first read: the ignored settings to leave unchanged, and whether the object was missing. */
   readonly creation: { preserved?: ReadonlySet<string>; wasMissing?: boolean };
-  /** The declared paths and the secret file, as the latest read before the apply has checked them. */
-  readonly pathCheck: { paths: readonly CheckedPath[]; exposure?: FileExposure | undefined };
+  /** The declared paths, as the latest read before the apply has checked them. */
+  readonly pathCheck: { paths: readonly CheckedPath[] };
 }
 
 const noSettings: ReadonlySet<string> = new Set();

@@ -3,6 +3,7 @@
 import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { secretEditMarker } from "../../resources/framework/later-edits.ts";
+import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import { listWrittenFiles, secretContentFlag } from "../../resources/framework/text/file-content.ts";
 import { getNameBelow, removeExtraSlashes } from "../../values/host-path.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -30,7 +31,7 @@ export function locateSecrets(scope: StepScope, request: StepRequest): SecretLoc
 
 /** Records the file to which a planned instance writes a secret, so that the other steps on its host do not copy it. */
 export function recordSecretFiles(context: ProviderContext, kind: Kind, request: StepRequest): void {
-  if (kind.role !== "step" || kind.secretFile === undefined) return;
+  if (kind.role !== "step" || !writesOwnPath(kind)) return;
   if (locateOwnSecrets(kind, request) === undefined) return;
   for (const object of [request.prior, request.planned]) {
     const session = isNull(object) ? undefined : findSession(context, getSshBlock(object));
@@ -49,7 +50,12 @@ function locateOwnSecrets(kind: StepKind, request: StepRequest): SecretLocation 
   const hasWriteOnlySecret =
     setsWriteOnly(kind, config) || hasSecretForm(kind, prior) || hasSecretFlag(prior);
   if (!hasWriteOnlySecret) return undefined;
-  return kind.secretFile === undefined ? "private files" : "any file";
+  return !writesOwnPath(kind) ? "private files" : "any file";
+}
+
+/** Checks whether a kind writes or edits the file in its `path`, whose mode the configuration or the host decides. */
+function writesOwnPath({ schema, occupies }: StepKind): boolean {
+  return getPathTraits(schema).isFile === true || occupies.editedFile !== undefined;
 }
 
 const hasSecretFlag = (object: Value): boolean =>
@@ -58,7 +64,7 @@ const hasSecretFlag = (object: Value): boolean =>
 /** Checks whether a step edits the secret file of another step, or builds its own file from it. */
 function sharesSecretFile(scope: StepScope, { prior, planned }: StepRequest): boolean {
   const { context, kind, session } = scope;
-  if (kind.secretFile === undefined) return false;
+  if (!writesOwnPath(kind)) return false;
   const resolve = (path: string) => removeExtraSlashes(context.names.resolve(getRoute(session), path));
   const paths = [prior, planned]
     .flatMap((object) => [...listWrittenFiles(kind.schema, object), ...listSourcePaths(kind, object)])

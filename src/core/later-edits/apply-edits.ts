@@ -3,6 +3,7 @@
  * later steps then find their edits in place, whether or not the plan changes them and whichever engine runs it.
  */
 
+import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withSensitiveSettings } from "../../resources/framework/hook-requests.ts";
 import {
   findOutdatedFiles,
@@ -17,7 +18,7 @@ import { type ConvergeResult, outdatedOnboardingError } from "../apply/converge.
 import type { DecodedStep } from "../apply/decoded-step.ts";
 import { repeatOnConflict } from "../apply/repeat-on-conflict.ts";
 import { settle } from "../concurrency.ts";
-import { readFileExposure, refuseExposure } from "../exposure/file-exposure.ts";
+import { protectSecrets } from "../exposure/protect-secrets.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
@@ -141,11 +142,14 @@ async function applyEdit(
     object,
     isSecret ? Object.keys(edit.settings).map((name) => at(name)) : [],
   );
-  const [found, exposure] = await Promise.all([
-    context.facts.read(session, kind, object, "act"),
-    readFileExposure(context, session, kind, marked),
-  ]);
-  const operations = refuseExposure(exposure, buildApplyOperations(kind, { object, found }));
+  const found = await context.facts.read(session, kind, object, "act");
+  const operations = await protectSecrets(work, {
+    kind,
+    config: marked,
+    facts: getFacts(found),
+    operations: buildApplyOperations(kind, { object, found }),
+    copiedKeys: [],
+  });
   if (operations.length === 0) return;
   if (ifMissing === "skip" && (found.state === "absent" || operations[0]!.do === "refuse")) return;
   if (work.request.decision?.onboarding?.outcome === "required")

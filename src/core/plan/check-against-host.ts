@@ -47,7 +47,7 @@ import { lockKey } from "../apply/apply-lock.ts";
 import { getDesiredSettings } from "../apply/decoded-step.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { listCovers } from "../covers/list-covers.ts";
-import { checkExposure, readStepExposure } from "../exposure/plan-exposure.ts";
+import { checkExposure } from "../exposure/plan-exposure.ts";
 import {
   deferOperationNeeds,
   deferUnmetRequirement,
@@ -132,7 +132,7 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
   const reach = getDeclaredReach(kind, object, step.prior, getFacts(found));
   const details = describeChange(step);
   return {
-    ...findProblems(step, operations, reach, related),
+    ...findProblems(step, operations, reach, related, await checkExposure(step, operations)),
     ...details,
     ...(step.isStock && details.found !== undefined && { isStock: true }),
     forecast: await getForecast(step, operations, details.besides?.pendingPaths),
@@ -154,13 +154,12 @@ async function inspectStep(step: CheckedStep) {
     Promise.all([
       context.facts.read(session, kind, object, purpose),
       context.machines.register(session),
-      readStepExposure(step, step),
       isPlannedCreate && isStockFile(context, session, kind, object),
       ...step.needs.map((need) => readNeed(context, session, need)),
     ]);
   // An apply plans each step again. The read must not see the half-done work of another step, such as unpacked packages.
   const lock = isWhollyKnown(config) ? lockKey(step, getDesiredSettings(kind, step)) : undefined;
-  const [found, machineWarning, file, isStock, ...needed] = await (lock
+  const [found, machineWarning, isStock, ...needed] = await (lock
     ? context.locks.withLock([], read, [lock])
     : read());
   const host = getRoute(session);
@@ -170,7 +169,6 @@ async function inspectStep(step: CheckedStep) {
     ...step,
     found,
     machineWarning,
-    file,
     isStock,
     /** The facts for each of `needs`. */
     needed,
@@ -204,6 +202,7 @@ function findProblems(
   operations: ExpectedOperations,
   reach: Reach | undefined,
   related: readonly Diagnostic[],
+  exposure: Pick<PlanCheckResult, "diagnostics" | "deferredErrors">,
 ): Pick<PlanCheckResult, "diagnostics" | "deferredErrors"> {
   const { kind, session, object, found, hasOthers, run } = step;
   // Disk space is only needed for an upload.
@@ -217,7 +216,6 @@ function findProblems(
     ...related,
     ...needs.flatMap(([need, facts]) => reportUnmetRequirement(need, facts, hasOthers, run.plannedClaims)),
   ].map((one) => withPermissionAdvice(session.login, one));
-  const exposure = checkExposure(step, operations);
   const diagnostics = [
     ...selectPlanDiagnostics(
       ensureUnsafePathReported(problems, withoutDigest(String(object.id)), found),

@@ -26,7 +26,7 @@ import { isSkippedByRunCondition } from "../adoption/is-skipped-by-run-condition
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { listClaims } from "../claims/list-claims.ts";
 import { listCovers, mayCover } from "../covers/list-covers.ts";
-import { checkUnchangedStep, mayExpose } from "../exposure/plan-exposure.ts";
+import { checkUnchangedStep, copiesPrivateKey, mayExpose } from "../exposure/plan-exposure.ts";
 import { isEnabledObject } from "../forecast/instance-transition.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { checkImageSupport, isSkippedInImage } from "../hosts/image-hosts.ts";
@@ -56,7 +56,8 @@ export async function checkPlan(
 ): Promise<PlanCheckResult> {
   const { planned, decision, diagnostics, config, prior } = input;
   const isUnchanged = decision.action === "none";
-  if (isUnchanged && !mayExpose(kind, input)) return emptyCheckResult;
+  if (isUnchanged && !mayExpose(kind, input) && !(await copiesPrivateKey(context, kind, input)))
+    return emptyCheckResult;
   if (decision.action === "delete" || hasErrors(diagnostics)) return emptyCheckResult;
   const session = tryGetSession(context, planned);
   if (session === undefined) return emptyCheckResult;

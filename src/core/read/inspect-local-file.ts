@@ -5,6 +5,7 @@ import { checkConfiguredPath } from "../../platform/files/file-access-boundary.t
 import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
 import type { LocalFile } from "../../resources/framework/local-file.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
+import { containsPrivateKey } from "../../values/secrets/private-keys.ts";
 import { hashFile } from "./hash-file.ts";
 import { describeSourceError } from "./scan-local-directory.ts";
 
@@ -20,6 +21,7 @@ export async function inspectLocalFile(path: string, onLargeFile?: () => void): 
     if (size > maxDiffBytes) return { state: "file", size, sha256: await hashFile(path) };
     const bytes = await readRegular(path);
     const sha256 = hash("sha256", bytes);
+    if (containsPrivateKey(bytes)) return { state: "file", size, sha256, hasPrivateKey: true };
     return { state: "file", size, sha256, ...(isUtf8(bytes) && { text: bytes.toString("utf8") }) };
   } catch (error) {
     return { state: "unreadable", why: describeSourceError(path, error) };

@@ -18,8 +18,10 @@ import {
   type LocalTree,
   type LocalTreeRequest,
 } from "../../resources/framework/local-tree.ts";
+import { isPrivateMode } from "../../resources/framework/plan-display.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
+import { containsPrivateKey } from "../../values/secrets/private-keys.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { hashFile } from "./hash-file.ts";
@@ -100,7 +102,13 @@ async function readEntry(path: string, listed: Dirent, buffer: Buffer): Promise<
   const { stats, content } = readSmallFileSync(path, buffer);
   if (!stats.isFile()) return { type: "other" };
   const sha256 = content === undefined ? await hashFile(path, stats) : hash("sha256", content);
-  return { type: "file", sha256, executable: (stats.mode & 0o100) !== 0 };
+  const isSecretKey = content !== undefined && isPrivateMode(stats.mode) && containsPrivateKey(content);
+  return {
+    type: "file",
+    sha256,
+    executable: (stats.mode & 0o100) !== 0,
+    ...(isSecretKey && { isSecretKey }),
+  };
 }
 
 /** Describes why a source could not be read, without a final period. */

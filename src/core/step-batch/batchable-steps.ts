@@ -3,6 +3,7 @@
 import { getFacts, type ReadResult } from "../../resources/framework/fact-query.ts";
 import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { listSecrets } from "../../resources/framework/secrets/step-secrets.ts";
 import type { BatchStep, PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -168,9 +169,10 @@ async function decideMember(
   const step = toBatchStep(work, work.desired, work.found);
   const found = predictInBatch(work.kind, step, earlier);
   if (found === undefined) return undefined;
-  const { paths, exposure } = work.pathCheck;
+  const { paths } = work.pathCheck;
   // An earlier step that writes the same file may also give it another mode.
-  if (exposure && getFacts(found) !== getFacts(work.found)) return undefined;
+  const followsWrite = getFacts(found) !== getFacts(work.found);
+  if (followsWrite && listSecrets(work.kind, work.desired).length > 0) return undefined;
   if (findRefusal(paths) !== undefined) return undefined;
   // An earlier step of the batch may open up a path, and only guarded operations would notice that.
   if (earlier.length > 0 && !paths.every(isGuarded)) return undefined;

@@ -57,7 +57,7 @@ export async function applyAsTransaction(
   const read = await Promise.all(members.map(({ work, desired }) => readAfterApply(work, desired)));
   const remaining = await Promise.all(
     members.map(({ work }, i) =>
-      decideOperations(work, read[i]!).then(
+      decideOperations(work, read[i]!, []).then(
         ({ operations }) => operations.length,
         () => Infinity,
       ),

@@ -28,6 +28,7 @@ function revealChange(change: PlannedChange): PlannedChange {
   const { edits, drift, existing } = decision;
   return {
     ...change,
+    isRevealed: true,
     before: revealValue(before),
     after: revealValue(after),
     decision: {

@@ -3,7 +3,7 @@
 import type { Project, VariableInput } from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { isSopsText } from "../../secrets/index.ts";
-import { containsPrivateKey } from "./private-keys.ts";
+import { containsPrivateKey } from "../../values/secrets/private-keys.ts";
 import { TrustError } from "./trust-error.ts";
 
 /** One source of variable values. It contains only JSON data. */

@@ -8,10 +8,10 @@ import type { Project } from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
 import { isSopsText } from "../../secrets/index.ts";
+import { containsPrivateKey } from "../../values/secrets/private-keys.ts";
 import type { BundleCoverage, OmissionReason } from "./bundle-coverage.ts";
 import { type ArchiveEntry, maxBundleBytes, maxBundleEntries } from "./file-archive.ts";
 import { type IgnoreRules, ignoreFile, parseIgnoreRules } from "./ignore-rules.ts";
-import { containsPrivateKey } from "./private-keys.ts";
 import { TrustError } from "./trust-error.ts";
 
 export interface CollectedFiles {

@@ -235,7 +235,8 @@ export {
   warnAboutEditedFileOwner,
   warnAboutSecretOwner,
 } from "./text/secret-form.ts";
-export { findPublicSecret, publicSettings, secretInFile } from "./text/secret-exposure.ts";
+export { exposureError } from "./secrets/exposure-diagnostics.ts";
+export { holdsPrivateKey } from "./secrets/step-secrets.ts";
 export { switchUserFunctions } from "../../host/shell/users/switch-user.ts";
 export { mayInheritGroup } from "../../host/shell/walk/may-inherit-group.ts";
 export { hasSelinuxFunction } from "../../host/shell/walk/safe-walk.ts";

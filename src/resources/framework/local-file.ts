@@ -6,8 +6,10 @@ export type LocalFile =
       readonly state: "file";
       readonly sha256: string;
       readonly size: number;
-      /** The content of the file, if it is valid UTF-8 and small enough to show in a plan. */
+      /** The content of the file, if it is valid UTF-8 and small enough to show in a plan, and has no private key. */
       readonly text?: string;
+      /** Set if the file contains a private key. A file that is too large for {@link text} is not searched. */
+      readonly hasPrivateKey?: true;
       /** Only the entry for {@link combinedInputs} has it. */
       readonly project?: ProjectChanges;
     }

@@ -13,7 +13,13 @@ export interface LocalTreeRequest {
 
 /** An entry of a directory tree on the controller. */
 export type LocalEntry =
-  | { readonly type: "file"; readonly sha256: string; readonly executable: boolean }
+  | {
+      readonly type: "file";
+      readonly sha256: string;
+      readonly executable: boolean;
+      /** Set for a small file that contains a private key and is not world-readable. */
+      readonly isSecretKey?: true;
+    }
   | { readonly type: "link"; readonly target: string }
   | { readonly type: "directory" | "other" };
 

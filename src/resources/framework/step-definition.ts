@@ -9,10 +9,9 @@
  * Each group of hooks has its own file, such as `read-hooks.ts` for `read`.
  */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { Plain } from "../../values/plain-data.ts";
-import type { CommonDefinition, Problems, ReturnedValues, ValidateRequest } from "./common-definition.ts";
+import type { CommonDefinition, Problems, ReturnedValues } from "./common-definition.ts";
 import type { DisplayHooks } from "./display-hooks.ts";
 import type { ExecutionHooks } from "./execution-hooks.ts";
 import type { DeliveryHooks } from "./later-edits.ts";
@@ -29,7 +28,6 @@ import type { PlannedRemovals } from "./plan-context.ts";
 import type { PlanHooks } from "./plan-hooks.ts";
 import type { ReadHooks } from "./read-hooks.ts";
 import type { DeleteRequest, RemovalHooks } from "./removal-hooks.ts";
-import type { SecretFile } from "./text/secret-exposure.ts";
 import type { Desired, Planned, SettingName, Stored } from "./typed-settings.ts";
 
 /** The definition of a resource type whose objects can be read, changed and deleted on a host. */
@@ -44,21 +42,11 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
   /** Returns the reasons why the object cannot be applied. A plan reports them as errors, and an apply stops before any change. */
   readonly preconditions?: (request: PreconditionRequest<NoInfer<S>, NoInfer<F | A>>) => Problems;
   /**
-   * Returns an error if other users of the host can read a secret of the step once it is applied. The error refuses a
-   * step that would write. If the object is already up to date, every plan reports it as a warning.
+   * Declares the settings that a program publishes, so that a secret in them is refused. The files that a step writes
+   * need no declaration.
    * @internal
    */
-  readonly findExposure?: (
-    request: PreconditionRequest<NoInfer<S>, NoInfer<F | A>>,
-  ) => Diagnostic | undefined;
-  /**
-   * Returns the file to which the step writes a secret, unless the step sets its mode. The provider reads the
-   * permissions of the file and its directories, and treats a world-readable file like a result of `findExposure`.
-   * @internal
-   */
-  readonly secretFile?: (
-    request: ValidateRequest<NoInfer<S>> & IsSensitiveAccessor<NoInfer<S>>,
-  ) => SecretFile | undefined;
+  readonly publicSettings?: PublicSettings<SettingName<NoInfer<S>>>;
   /** Hooks that customize and validate the plan, for example to force a replacement. */
   readonly plan?: PlanHooks<NoInfer<S>, NoInfer<F>, NoInfer<A>, N>;
   /** Returns the operations that create or update the object, or an empty list if it is up to date. */
@@ -78,6 +66,15 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
   readonly display?: DisplayHooks<NoInfer<S>>;
   /** Controls how the operations are batched and how their results are interpreted. */
   readonly execution?: ExecutionHooks<NoInfer<S>, NoInfer<F>, NoInfer<A>, N>;
+}
+
+/** The settings that a program publishes, such as in its arguments or its own database. Operations do not reveal that. */
+interface PublicSettings<N> {
+  readonly names: readonly N[];
+  /** Completes the sentence "Every user of the host can read …". */
+  readonly place: string;
+  /** Describes a safe way to pass the secret. */
+  readonly advice?: string;
 }
 
 /** The input of {@link StepDefinition.preconditions}. */

@@ -27,6 +27,7 @@ import type { Ownership } from "./ownership.ts";
 import { soleOwnership } from "./ownership.ts";
 import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
 import type { ReadFailureRequest } from "./read-hooks.ts";
+import { findPublicSecret } from "./secrets/exposure-diagnostics.ts";
 import { asDiagnostic, asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
 import { hidePrivateValues, refusePlaceholders, revealPrivateValues } from "./text/private-values.ts";
 import { withholdSecrets } from "./text/secret-form.ts";
@@ -78,23 +79,6 @@ export function checkStep(kind: StepKind, { object, found, context }: CheckInput
     ...(kind.plan?.check?.({ ...request, context, meetsPreconditions: unmet.length === 0 }) ?? []),
   ];
 }
-
-/** Returns the result of `findExposure` for a planned object. */
-export const findStepExposure = (
-  kind: StepKind,
-  object: PlainObject,
-  found: ReadResult<unknown>,
-  stored: PlainObject | undefined,
-): Diagnostic | undefined =>
-  isFailure(kind, found)
-    ? undefined
-    : kind.findExposure?.({
-        ...toPlanRequest(kind, object),
-        ...toFactsRequest(kind, found),
-        prior: stored && withDefaults(kind, stored),
-        isIgnored: createIsIgnored(object),
-        isSensitive: createIsSensitive(object),
-      });
 
 interface ApplyInput {
   /**
@@ -149,7 +133,7 @@ export function buildApplyOperations(
   if (unmet?.length) return unmet.map(asRefusal);
   const wasSet = createIsSet(stored ?? {});
   const operations = kind.apply({ ...request, wasSet, desired, changing, removals, ownership, prefetched });
-  const exposure = operations.length > 0 ? kind.findExposure?.(checked) : undefined;
+  const exposure = operations.length > 0 ? findPublicSecret(kind, real, prior) : undefined;
   return exposure?.severity === "error" ? [asRefusal(exposure)] : operations;
 }
 

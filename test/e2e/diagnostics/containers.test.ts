@@ -63,7 +63,7 @@ describeLab("diagnostic codes of containers", () => {
       settings: `${web}; environment = { A = "1\\r\\n2" }`,
       detail: "Podman converts CR LF to LF",
     });
-    const exposed = { detail: "It appears in the process list" };
+    const exposed = { detail: "can read the process list" };
     const labels = 'labels = { a = sensitive("hush") }';
     triggers("container", "secret-exposed", { settings: `${web}; ${labels}`, ...exposed });
     triggers("container_network", "secret-exposed", { settings: `name = "labelled"; ${labels}`, ...exposed });

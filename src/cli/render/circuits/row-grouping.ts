@@ -9,6 +9,7 @@ import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { getActionPhase, runsBeforeAction } from "../../../revision/handlers/maintenance-change.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
+import { hidePrivateKeys } from "../hide-private-keys.ts";
 import type { PlanOutputLine } from "../plan-line.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { createRemovedTriggerFinder } from "./deleted-notifying-steps.ts";
@@ -90,9 +91,10 @@ export function createPlanListing(
     const other = changesByAddress.get(address);
     return other && classifyEffect(other);
   };
-  const describe = (change: PlannedChange, expand: boolean): InstanceDisplayDetails => {
-    const effect = classifyEffect(change);
-    if (effect === "none") return describeUnchanged(change);
+  const describe = (planned: PlannedChange, expand: boolean): InstanceDisplayDetails => {
+    const effect = classifyEffect(planned);
+    if (effect === "none") return describeUnchanged(planned);
+    const change = hidePrivateKeys(planned);
     const name = (address: string): string =>
       formatRelativeName(change, changesByAddress.get(address), address);
     const [body, sideEffects] = [renderRowBody(change, effect, expand), remainingSideEffects(change, expand)];
@@ -101,7 +103,7 @@ export function createPlanListing(
       why: describeRowAction(change, effect, {
         name,
         effectOf,
-        removed: [...new Set(causes(change).map(name))],
+        removed: [...new Set(causes(planned).map(name))],
         tense,
       }),
       body,

@@ -45,7 +45,6 @@ import {
   pathId,
   pathImport,
   planMetadataChange,
-  publicSettings,
   type ReadRequest,
   refuseSharedPath,
   refuseSquatted,
@@ -139,7 +138,7 @@ step "server" {
       text: listOldValues(changes, "key_path").map((path) => `keeps ${path}, the previous private key`),
     }),
   },
-  findExposure: publicSettings(["common_name", "subject", "dns_names"], "the certificate"),
+  publicSettings: { names: ["common_name", "subject", "dns_names"], place: "the certificate" },
   apply: applyCertificate,
   delete: removeCertificate,
   removal: {

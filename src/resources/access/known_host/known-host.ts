@@ -22,7 +22,6 @@ import {
   needUserAndHome,
   type Operation,
   type Planned,
-  publicSettings,
   refuseUnreadableFile,
   subtractStrings,
 } from "../../framework/index.ts";
@@ -109,10 +108,6 @@ export const knownHostKind = defineStep({
       ...(facts.second && listEditedSshFile({ facts: facts.second })),
     }),
   },
-  findExposure: (request) =>
-    request.isSet("user") || request.isSet("path") || request.planned.hash
-      ? undefined
-      : publicSettings(["name"], "/etc/ssh/ssh_known_hosts", "Set hash = true.")(request),
   apply({ desired, facts }) {
     if (isExternalEntry(desired.state, desired.key)) return [];
     const [name, keys] = [getHostName(desired), listDeclaredKeys(desired)];

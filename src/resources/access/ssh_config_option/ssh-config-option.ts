@@ -25,7 +25,6 @@ import {
   needUserAndHome,
   type Planned,
   persistentErrorAt,
-  publicSettings,
   refuseUnreadableFile,
   script,
   subtractStrings,
@@ -178,10 +177,6 @@ export const sshConfigOptionKind = defineStep({
     check: checkPlan,
     editedFiles: listEditedSshFile,
   },
-  findExposure: (request) =>
-    request.isSet("user")
-      ? undefined
-      : publicSettings(["host", "value"], "the file", 'Set "user" for a private one.')(request),
   apply({ desired, facts }) {
     const refusals = reportRejectedOption(facts).map(asRefusal);
     if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;

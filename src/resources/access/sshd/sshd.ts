@@ -19,7 +19,6 @@ import {
   nameImport,
   type Operation,
   type Problems,
-  publicSettings,
   type RunLogin,
   readFailureRefusal,
   subtractStrings,
@@ -104,7 +103,7 @@ export const sshdKind = defineStep({
     sideEffects: ({ planned, facts }) =>
       lacksInclude(facts.files) && renderConfig(planned) ? { text: [includeSideEffect] } : undefined,
   },
-  findExposure: publicSettings(["settings", "match"], "the configuration of sshd"),
+  publicSettings: { names: ["settings", "match"], place: "the configuration of sshd" },
   apply: ({ desired, facts }) => applyDropIn(desired, facts),
   delete: ({ prior, facts }) => applyDropIn({ ...prior, settings: {} }, facts),
   removal: {

@@ -36,7 +36,6 @@ import {
   type PartialValues,
   pathKey,
   propertyKey,
-  publicSettings,
   type ReadRequest,
   reachAccount,
   requireAccounts,
@@ -131,7 +130,7 @@ export const userKind = defineStep({
       text: describeSideEffects(planned, facts, { prior, changes }),
     }),
   },
-  findExposure: publicSettings(["comment"], "/etc/passwd"),
+  publicSettings: { names: ["comment"], place: "/etc/passwd" },
   apply: ({ desired, facts, prior, changing, ownership }) =>
     applyUser(keepSharedHome(desired, ownership), facts, { ...changing, prior }, ownership),
   delete({ prior, facts, ownership }) {

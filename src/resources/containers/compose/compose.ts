@@ -17,10 +17,8 @@ import {
   defineStep,
   describeEach,
   errorAt,
-  findPublicSecret,
   getFileText,
   hasAnyChange,
-  isPrivateText,
   knownEntries,
   listRevertedDrift,
   listSecretEncodings,
@@ -95,12 +93,6 @@ export const composeKind = defineStep({
     onFailure: reportEngineFailure("project"),
   },
   preconditions: ({ planned, facts }) => checkModel(planned, facts),
-  findExposure(request) {
-    const { content } = request.facts.files;
-    if (isPrivateText(content) || request.planned.content !== getFileText(content)) return undefined;
-    const advice = 'Run "chmod 600" on compose.yaml, as the next change of "content" does.';
-    return findPublicSecret(request, ["content"], advice, true);
-  },
   plan: {
     modify({ diff }) {
       if (hasAnyChange(diff, ["content", "environment", "triggers"]) || !diff.isIgnored("content"))

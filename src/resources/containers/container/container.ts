@@ -15,11 +15,13 @@
 
 import {
   claimWholeFile,
+  type Diagnostic,
   defineStep,
   excerpt,
-  findPublicSecret,
+  exposureError,
   getFileText,
   type Planned,
+  type PreconditionRequest,
 } from "../../framework/index.ts";
 import { listAnonymousPaths, warnOfAnonymousVolumes } from "./anonymous-volumes.ts";
 import { claimContainer, reachContainers } from "./claims.ts";
@@ -95,12 +97,11 @@ export const containerKind = defineStep({
     warnings: ({ settings, facts }) => warnOfAnonymousVolumes(settings, facts),
     onFailure: reportEngineFailure("container"),
   },
-  preconditions: checkPrerequisites,
-  findExposure({ planned, facts, ...request }) {
-    const problem = checkMultilineSecrets(planned.environment);
-    const names = ["command", "options", "labels", ...(facts.quadlet || problem ? ["environment"] : [])];
-    const advice = `It appears in the process list. ${problem ? `A sensitive "environment" ${problem}` : 'Use "secret_environment", or mount the secret as a file'}.`;
-    return findPublicSecret(request, names, advice, !!facts.container && !isOutdated(planned, facts));
+  preconditions: (request) => [...(checkPrerequisites(request) ?? []), ...checkSensitiveEnvironment(request)],
+  publicSettings: {
+    names: ["command", "options", "labels"],
+    place: "the process list",
+    advice: 'Use "secret_environment", or mount the secret as a file.',
   },
   plan: {
     modify(request) {
@@ -152,4 +153,16 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
     ...(isUpdate && !outdated ? connections : []),
   ];
   return { text, keepsVersions: !pulls };
+}
+
+/** The file that passes sensitive variables cannot hold every value, and the alternative is the process list. */
+function checkSensitiveEnvironment({
+  planned,
+  facts,
+  isSensitive,
+}: PreconditionRequest<ContainerSettings, ContainerFacts>): readonly Diagnostic[] {
+  const problem = isSensitive("environment") ? checkMultilineSecrets(planned.environment) : undefined;
+  if (problem === undefined || (facts.container && !isOutdated(planned, facts))) return [];
+  const secret = { setting: "environment", declared: "sensitive", hasPrivateKey: false } as const;
+  return [exposureError(secret, "the process list", `A sensitive "environment" ${problem}.`)];
 }

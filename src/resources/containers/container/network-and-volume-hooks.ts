@@ -9,7 +9,6 @@ import {
   type Desired,
   errorAt,
   type FactQuery,
-  findPublicSecret,
   findUnmetSettings,
   type IsSetAccessor,
   knownEntries,
@@ -224,12 +223,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
       onFailure: reportEngineFailure(noun),
     },
     preconditions: checkRemovable,
-    findExposure: (request: Parameters<typeof findPublicSecret>[0]) =>
-      findPublicSecret(
-        request,
-        ["options", "labels"],
-        "It appears in the process list when the engine runs.",
-      ),
+    publicSettings: { names: ["options", "labels"], place: "the process list" } as const,
     plan: {
       sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
         findUnmet(planned, facts).length > 0 && !facts.removalBlockers?.length

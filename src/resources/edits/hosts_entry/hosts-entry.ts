@@ -23,7 +23,6 @@ import {
   knownStrings,
   listPartNames,
   nameImport,
-  publicSettings,
   type Stored,
   type TextFile,
   warningAt,
@@ -96,7 +95,6 @@ export const hostsEntryKind = defineStep({
       ];
     },
   },
-  findExposure: publicSettings(["name", "addresses", "aliases"], "/etc/hosts"),
   apply: ({ desired, facts, prior, ownership }) =>
     file.apply({
       facts,

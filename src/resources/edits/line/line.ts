@@ -36,7 +36,6 @@ import {
   refuseEdit,
   refuseUnreadableFile,
   type Stored,
-  secretInFile,
   type TextFile,
   toWriteOptions,
   warnAboutEditedFileOwner,
@@ -96,7 +95,6 @@ export const lineKind = defineStep({
         ? []
         : refuseUnreadableFile(request.settings.path, request),
   },
-  secretFile: secretInFile("part", ["line"]),
   plan: {
     modify: replaceIfLineIsAbandoned,
     check: (request) => [...checkPlan(request), ...warnAboutEditedFileOwner(request.planned.path, request)],

@@ -32,7 +32,6 @@ import {
   type Planned,
   refuseEdit,
   refuseUnreadableFile,
-  secretInFile,
   type TextFile,
   toWriteOptions,
   tryEdit,
@@ -101,7 +100,6 @@ export const replaceKind = defineStep({
     onFailure: (request) =>
       request.phase === "delete" ? [] : refuseUnreadableFile(request.settings.path, request),
   },
-  secretFile: secretInFile("part", ["replacement"]),
   plan: {
     modify({ diff }) {
       if (!diff.isIgnored("regexp") || editSettings.some((name) => diff.hasChange(name)))

@@ -44,7 +44,6 @@ import {
   type Refusal,
   raw,
   script,
-  secretInFile,
   setIdBits,
   toOctalMode,
   toWriteOptions,
@@ -54,6 +53,7 @@ import {
 } from "../../framework/index.ts";
 import { claimFile } from "./claims.ts";
 import { compareContents, getDesiredContent, planHash } from "./content.ts";
+import { planDefaultMode } from "./default-mode.ts";
 import { contentFollowUp, readValues } from "./facts.ts";
 import { checkLineEndings } from "./line-endings.ts";
 import { contentSettings, type FileSettings, fileSettings, isBase64 } from "./schema.ts";
@@ -73,7 +73,10 @@ export const fileKind = defineStep({
 }`,
   settings: fileSettings,
   validate: (request) =>
-    checkContentIsSet(request) ?? checkSecretEncoding(request) ?? checkLineEndings(request),
+    checkContentIsSet(request) ??
+    checkSecretEncoding(request) ??
+    checkDefaultMode(request) ??
+    checkLineEndings(request),
   occupies: { id: pathId, lock: pathLock, reach: "paths", claims: claimFile },
   read: {
     ...wholeFileRead(refuseWrite),
@@ -82,11 +85,11 @@ export const fileKind = defineStep({
     warnings: ({ settings }) => warnOfIgnoredName(settings.path),
     secret: ({ facts }) => ({ fingerprint: facts.kind === "file" ? facts.sha256 : undefined }),
   },
-  secretFile: secretInFile("whole", ["content", "content_base64", "later_edits"]),
   plan: {
     modify(request) {
       planHash(request);
       resetReplacedMetadata(request);
+      planDefaultMode(request);
     },
     predict: pinAdoptedMetadata,
     // The refresh has already checked the name of an existing step.
@@ -140,6 +143,17 @@ function checkSecretEncoding({ config, isSet }: ValidateRequest<FileSettings>): 
   const detail =
     'secret_content must be base64 with padding (RFC 4648), because secret_encoding is "base64".';
   return [errorAt("secret_content", "invalid-value", "Invalid value", detail)];
+}
+
+function checkDefaultMode({ isSet }: ValidateRequest<FileSettings>): Problems {
+  if (isSet("default_mode") && isSet("mode")) {
+    const detail = 'Set either "mode" or "default_mode". Only "mode" also applies to a file with a secret.';
+    return [errorAt("default_mode", "invalid-value", "Invalid value", detail)];
+  }
+  if (isSet("default_mode") || !isSet("private_group")) return undefined;
+  const detail =
+    '"private_group" applies only together with "default_mode". Otherwise, set "mode" and "group".';
+  return [errorAt("private_group", "missing-argument", "Missing default mode", detail)];
 }
 
 function listSideEffects(planned: Planned<FileSettings>, facts: FileFacts): readonly string[] {

@@ -71,8 +71,22 @@ export const fileSettings = {
       "The encoding of `secret_content`. With `base64`, Conn3x writes the decoded bytes, so the file can contain binary data. Line breaks in the encoded value are ignored. Defaults to `text`.",
   }),
   mode: fileMode("0644"),
+  default_mode: string({
+    optional: true,
+    hostEffect: false,
+    description:
+      "The permissions of the file as long as it has no secret. A module sets this instead of `mode`, which would publish a sensitive value of its caller. With a secret, the file becomes private if `private_group` is set, and the plan fails otherwise.",
+    check: fileMode("0644").check!,
+  }),
   owner,
   group,
+  private_group: string({
+    optional: true,
+    hostEffect: false,
+    description:
+      "The group of a file with `default_mode` if it has a secret. Other users then lose their permissions. A file that is already world-readable becomes private with the next change of its content.",
+    check: group.check!,
+  }),
   follow: follow(
     "Conn3x reads, writes and removes the target of the link, and keeps the link itself. Otherwise, the file replaces the link.",
   ),

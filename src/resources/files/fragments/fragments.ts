@@ -43,7 +43,6 @@ import {
   removeText,
   requireOwnerAndGroup,
   type Stored,
-  secretInFile,
   toContentPlaceholder,
   toWriteOptions,
   withFailureCause,
@@ -106,7 +105,6 @@ export const fragmentsKind = defineStep({
       file === undefined ? {} : exactPrincipals(file, settings),
     onFailure: (request) => refuseUnreadableFile(request.settings.path, request),
   },
-  secretFile: secretInFile("whole", [...renderedFrom, "later_edits"]),
   plan: {
     modify: planAssembly,
     check: ({ planned, facts }) => checkWrite(planned, facts, writeAssembled(planned, facts)),

@@ -37,7 +37,6 @@ import {
   pathKey,
   pathLock,
   propertyKey,
-  publicSettings,
   type ReadRequest,
   type Refusal,
   refuseUnreadablePath,
@@ -106,7 +105,7 @@ export const linkKind = defineStep({
         ? { text: [`${facts.kind === "link" ? "replaces" : "removes"} ${describeEntry(facts)} at this path`] }
         : undefined,
   },
-  findExposure: publicSettings(["target"], "the target of a link"),
+  publicSettings: { names: ["target"], place: "the target of a link" },
   apply: setLink,
   delete: removeLink,
   removal: {

@@ -30,7 +30,6 @@ import {
 } from "./insert-position.ts";
 import { splitText } from "./lines.ts";
 import { defineEditedFileQuery } from "./read.ts";
-import { secretInFile } from "./secret-exposure.ts";
 import {
   getDefaultCreateMode,
   type SecretEditCheck,
@@ -172,7 +171,6 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
           ? []
           : refuseUnreadableFile(writeOptions(part, request.settings).path, request),
     },
-    secretFile: secretInFile("part", [...part.holds, ...part.locatedBy]),
     plan: {
       check: (request: SecretEditCheck & { readonly planned: PlannedFilePartSettings<L, V> }) => [
         ...checkPlan(part, request.planned, request.facts),

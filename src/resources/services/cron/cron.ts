@@ -25,11 +25,9 @@ import {
   errorAt,
   fileExists,
   findDifferingSettings,
-  findPublicSecret,
   getFileText,
   hashOriginal,
   isCreated,
-  isPrivateText,
   keepPrintedCopy,
   knownEntries,
   missingProgramError,
@@ -53,7 +51,7 @@ import {
   withEntry,
   writeRemainder,
 } from "../../framework/index.ts";
-import { commandAdvice, rewriteAdvice } from "../shared/job-secrets.ts";
+import { commandAdvice } from "../shared/job-secrets.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import {
@@ -143,13 +141,7 @@ export const cronKind = defineStep({
     onFailure: reportReadFailure("cron job"),
   },
   preconditions: ({ known, facts }) => known && checkCronIsInstalled(known, facts),
-  findExposure(request) {
-    const { known, facts } = request;
-    const isPublic =
-      known && hasVariables(known) && !isPrivateText(facts.table) && isUpToDate(known, facts.job);
-    const problem = findPublicSecret(request, ["command"], commandAdvice);
-    return problem ?? findPublicSecret(request, isPublic ? ["environment"] : [], rewriteAdvice, true);
-  },
+  publicSettings: { names: ["command"], place: "the process list", advice: commandAdvice },
   plan: {
     editedFiles: ({ settings, facts }) => ({ [cronFile(settings.name)]: facts.table }),
   },

@@ -14,7 +14,6 @@ import {
   defineStep,
   definiteValue,
   errorAt,
-  findPublicSecret,
   getFileText,
   getRootName,
   getUnitKey,
@@ -72,7 +71,7 @@ const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_
   typeof drop_in === "string" ? `${name}.d/${drop_in}.conf` : name;
 
 const secretAdvice =
-  'systemd shows a unit to everyone. Write NAME=value to a file such as /etc/app.env with "secret_content", and add EnvironmentFile=/etc/app.env to the unit.';
+  'Write NAME=value to a file such as /etc/app.env with the "secret_content" of a file step, and add EnvironmentFile=/etc/app.env to the unit.';
 
 export const systemdUnitKind = defineStep({
   name: "systemd_unit",
@@ -166,8 +165,7 @@ handler "restart" {
     onFailure: reportReadFailure("unit"),
   },
   preconditions: ({ known, facts }) => known && checkUnit(known, facts),
-  findExposure: ({ known, facts, ...request }) =>
-    findPublicSecret(request, ["content"], secretAdvice, known?.content === getFileText(facts.files[0]!)),
+  publicSettings: { names: ["content"], place: "the unit", advice: secretAdvice },
   plan: {
     check: ({ known, facts, context }) =>
       known && [

@@ -37,7 +37,7 @@ export function readUnits(timer: Timer, { files: [first, second, file] }: UnitFa
 }
 
 /** Checks whether the files are up to date or externally managed. */
-export const isWritten = (timer: Timer, facts: UnitFacts): boolean =>
+const isWritten = (timer: Timer, facts: UnitFacts): boolean =>
   timer.rendered === null || timer.rendered === readUnits(timer, facts);
 
 export const removeVariables = (timer: Timer, { files: [, , file], unit }: UnitFacts): readonly Operation[] =>

@@ -17,7 +17,6 @@ import {
   defineStep,
   driftedValues,
   errorAt,
-  findPublicSecret,
   getFileText,
   getUnitKey,
   type Operation,
@@ -43,7 +42,7 @@ import {
   qualifyName,
   runInScope,
 } from "../service/user-scope.ts";
-import { commandAdvice, rewriteAdvice } from "../shared/job-secrets.ts";
+import { commandAdvice } from "../shared/job-secrets.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { claimUnitFile, type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {
@@ -55,7 +54,7 @@ import {
 } from "../systemd_unit/operations.ts";
 import { dropInFollowUp, warnOfOverrides } from "../systemd_unit/overrides.ts";
 import { pauseTimer, resumeTimer } from "../systemd_unit/timer-schedule.ts";
-import { environmentFileName, isWritten, planFiles, readUnits, removeVariables } from "./environment-file.ts";
+import { environmentFileName, planFiles, readUnits, removeVariables } from "./environment-file.ts";
 import { parseUnits } from "./parse-units.ts";
 import { renderedSettings, type TimerSettings, timerSettings } from "./schema.ts";
 import { renderUnits, splitUnits, timerHeader, unitNames } from "./units.ts";
@@ -129,12 +128,7 @@ export const timerKind = defineStep({
     const error = known && checkUnitFiles(unitNames(known)[0], facts);
     return error && [error];
   },
-  findExposure(request) {
-    const isCurrent = request.known !== undefined && isWritten(request.known, request.facts);
-    const isPublic = isCurrent && /^Environment=/m.test(getFileText(request.facts.files[1]!));
-    const problem = findPublicSecret(request, ["command", "description"], commandAdvice, isCurrent);
-    return problem ?? findPublicSecret(request, isPublic ? ["environment"] : [], rewriteAdvice, true);
-  },
+  publicSettings: { names: ["command", "description"], place: "the unit", advice: commandAdvice },
   plan: {
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: timerSettings, from: renderedSettings, render: renderUnits }),

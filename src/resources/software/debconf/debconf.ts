@@ -26,7 +26,6 @@ import {
   type Problems,
   pathEquals,
   programCheckFunctions,
-  publicSettings,
   raw,
   reachConfiguration,
   reportReadFailure,
@@ -81,7 +80,11 @@ export const debconfKind = defineStep({
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions ? warnAboutMisspellings(planned, facts) : [],
   },
-  findExposure: publicSettings(["value"], "the debconf database", 'Use "password" for a password question.'),
+  publicSettings: {
+    names: ["value"],
+    place: "the debconf database",
+    advice: 'Use "password" for a password question.',
+  },
   apply: answerQuestion,
   delete: resetQuestion,
   execution: { batch: independentBatch("debconf", ({ question }: Stored<DebconfSettings>) => question) },

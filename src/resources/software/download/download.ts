@@ -46,7 +46,6 @@ import {
   requireOwnerAndGroup,
   type Script,
   script,
-  secretInFile,
   toOctalMode,
   toWriteOptions,
   wholeFileRead,
@@ -95,7 +94,6 @@ export const downloadKind = defineStep({
             sha256: facts.sha256 ?? null,
           },
   },
-  secretFile: secretInFile("whole", ["later_edits"]),
   plan: {
     modify: planDownload,
     check: checkWholeFile,

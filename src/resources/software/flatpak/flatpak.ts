@@ -20,7 +20,6 @@ import {
   type PartialValues,
   type PreconditionRequest,
   type Problems,
-  publicSettings,
   type ReadRequest,
   reachPackages,
   reportReadFailure,
@@ -65,7 +64,7 @@ export const flatpakKind = defineStep({
     onFailure: reportReadFailure("application"),
   },
   preconditions: checkProgramAndRemote,
-  findExposure: publicSettings(["remote_url"], "the arguments of flatpak"),
+  publicSettings: { names: ["remote_url"], place: "the arguments of flatpak" },
   apply: ({ desired, facts }) => buildOperations(desired, facts),
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),

@@ -43,7 +43,6 @@ import {
   pathImport,
   pathLock,
   persistentErrorAt,
-  publicSettings,
   type ReadRequest,
   realPathId,
   reportReadFailure,
@@ -131,7 +130,11 @@ export const gitKind = defineStep({
           ]
         : [],
   },
-  findExposure: publicSettings(["url"], "the arguments of git", 'Use "login_password" for a token.'),
+  publicSettings: {
+    names: ["url"],
+    place: "the arguments of git",
+    advice: 'Use "login_password" for a token.',
+  },
   apply: applyCheckout,
   delete: deleteCheckout,
   removal: { dataLoss: { location: "the checkout" }, describe: describeRemoval },

@@ -33,7 +33,6 @@ import {
   type Planned,
   type Problems,
   planRenderedText,
-  publicSettings,
   reachConfiguration,
   reportReadFailure,
   type Stored,
@@ -127,11 +126,11 @@ export const repositoryKind = defineStep({
     ...(prior === undefined && facts.vendorChange?.fields ? (warnOfVendorChange(planned, facts) ?? []) : []),
   ],
   plan: { modify: planFiles },
-  findExposure: publicSettings(
-    definitionSettings,
-    "the repository file",
-    "Store credentials in a private file, such as one in /etc/apt/auth.conf.d.",
-  ),
+  publicSettings: {
+    names: definitionSettings,
+    place: "the repository file",
+    advice: "Store credentials in a private file, such as one in /etc/apt/auth.conf.d.",
+  },
   apply: setUpRepository,
   delete({ prior, facts, ownership }) {
     const script = deleteRepository(

@@ -25,7 +25,6 @@ import {
   type Problems,
   pathImport,
   pathKey,
-  publicSettings,
   type ReadRequest,
   realPathId,
   reportReadFailure,
@@ -125,11 +124,6 @@ export const mountKind = defineStorageStep(
       sideEffects: ({ known, facts }) =>
         known && { text: known.live ? describeSideEffects(known, facts) : [] },
     },
-    findExposure: publicSettings(
-      ["source", "options"],
-      "/etc/fstab",
-      "Use credentials= with a private file.",
-    ),
     apply: applyMount,
     delete: removeMount,
     import: pathImport,

@@ -30,7 +30,6 @@ import {
   type PartialValues,
   type Problems,
   pathKey,
-  publicSettings,
   quickScript,
   type ReadRequest,
   redactPrivateText,
@@ -104,7 +103,7 @@ export const apparmorProfileKind = defineStep({
   },
   preconditions: ({ known, facts, isIgnored }) => known && checkProfile(known, facts, isIgnored("mode")),
   plan: { modify: ({ diff }) => diff.setNew("replaced", null) },
-  findExposure: publicSettings(["content"], "/etc/apparmor.d"),
+  publicSettings: { names: ["content"], place: "/etc/apparmor.d" },
   apply: configureProfile,
   delete: ({ prior, facts }) => removeProfile(prior, facts),
   removal: {

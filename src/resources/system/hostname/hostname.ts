@@ -20,7 +20,6 @@ import {
   liveSetting,
   matching,
   type Operation,
-  publicSettings,
   quickScript,
   reachConfiguration,
   reportReadFailure,
@@ -121,7 +120,6 @@ export const hostnameKind = defineStep({
         ? { text: ["may be reverted by cloud-init at boot unless you set preserve_hostname: true"] }
         : undefined,
   },
-  findExposure: publicSettings(["name"], "/etc/hostname"),
   apply: ({ desired, facts }) => (desired.name === ignored ? [] : setName(desired.name, desired.live, facts)),
   import: { parse: () => ({}) },
   display: { title: () => "" },

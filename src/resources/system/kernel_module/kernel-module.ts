@@ -28,7 +28,6 @@ import {
   type Operation,
   type Problems,
   persistentErrorAt,
-  publicSettings,
   quickScript,
   quoted,
   removeText,
@@ -111,7 +110,6 @@ export const kernelModuleKind = defineStep({
     check: ({ known, facts }) =>
       known && [...warnIfBuiltIn(known, facts), ...warnOfOverrides(known.name, known, facts.otherDirectives)],
   },
-  findExposure: publicSettings(["options"], "/etc/modprobe.d"),
   apply: configureModule,
   delete: ({ prior: { name }, facts }) => [
     ...removeText(facts.load, systemFile(loadFile(name))),
