@@ -35,11 +35,12 @@ circuit "acme" {
   # challenge. HAProxy cannot serve files, so it passes the challenge to that server on a local port. Python is a dependency of certbot.
   step "hook" {
     file {
-      path     = local.hook
-      owner    = "root"
-      mode     = "0755"
-      validate = "sh -n %s"
-      content  = <<-EOT
+      path          = local.hook
+      owner         = "root"
+      default_mode  = "0755"
+      private_group = "root"
+      validate      = "sh -n %s"
+      content       = <<-EOT
         #!/bin/sh
         # Managed by Conn3x: changes by hand are reverted.
         listening() { ss -Hltnp sport = :$1 | grep -q "$2"; }

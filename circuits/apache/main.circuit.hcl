@@ -30,11 +30,12 @@ circuit "apache" {
   # restored together.
   step "config" {
     file {
-      path     = "/etc/apache2/apache2.conf"
-      content  = local.config
-      owner    = "root"
-      mode     = "0644"
-      validate = "apache2ctl -t -f %s"
+      path          = "/etc/apache2/apache2.conf"
+      content       = local.config
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
+      validate      = "apache2ctl -t -f %s"
     }
     notify = [handler.reload]
   }

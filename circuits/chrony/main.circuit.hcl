@@ -24,13 +24,14 @@ circuit "chrony" {
   # Write the options first, because installing the package starts the daemon.
   step "options" {
     file {
-      path    = "/etc/default/chrony"
-      content = <<-EOT
+      path          = "/etc/default/chrony"
+      content       = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         DAEMON_OPTS="-F 1${var.set_clock ? "" : " -x"}"
       EOT
-      owner   = "root"
-      mode    = "0644"
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
     }
     notify    = [handler.restart]
     on_remove = "keep"
@@ -57,8 +58,8 @@ circuit "chrony" {
 
   step "config" {
     file {
-      path     = "/etc/chrony/chrony.conf"
-      content  = <<-EOT
+      path          = "/etc/chrony/chrony.conf"
+      content       = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         driftfile /var/lib/chrony/chrony.drift
         ntsdumpdir /var/lib/chrony
@@ -68,9 +69,10 @@ circuit "chrony" {
         rtcsync
         ${join("\n", concat(local.sources, formatlist("allow %s", var.allow), var.directives))}
       EOT
-      owner    = "root"
-      mode     = "0644"
-      validate = "chronyd -p -f %s >/dev/null"
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
+      validate      = "chronyd -p -f %s >/dev/null"
     }
     notify = [handler.restart]
   }

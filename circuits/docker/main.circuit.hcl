@@ -88,10 +88,11 @@ circuit "docker" {
 
   step "settings" {
     file {
-      path     = "/etc/docker/daemon.json"
-      content  = "${jsonencode(local.settings)}\n"
-      mode     = "0644"
-      validate = <<-EOT
+      path          = "/etc/docker/daemon.json"
+      content       = "${jsonencode(local.settings)}\n"
+      default_mode  = "0644"
+      private_group = "root"
+      validate      = <<-EOT
         dockerd --validate --config-file %s || exit
         # Docker would start with an empty directory, and lose track of the containers that keep running.
         old=$(tr -d '\n' 2>/dev/null </etc/docker/daemon.json | sed -n 's/.*"data-root" *: *"\([^"]*\)".*/\1/p')

@@ -67,7 +67,8 @@ circuit "fail2ban" {
           "ignoreip = %(trusted)s\n",
         ]],
       ]))
-      mode = "0644"
+      default_mode  = "0644"
+      private_group = "root"
     }
     notify    = [handler.restart]
     on_remove = "keep"

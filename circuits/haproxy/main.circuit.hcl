@@ -30,10 +30,11 @@ circuit "haproxy" {
 
   step "command" {
     file {
-      path    = "/usr/local/sbin/haproxy-server"
-      content = local.server_command
-      owner   = "root"
-      mode    = "0755"
+      path          = "/usr/local/sbin/haproxy-server"
+      content       = local.server_command
+      owner         = "root"
+      default_mode  = "0755"
+      private_group = "root"
     }
   }
 

@@ -67,15 +67,16 @@ circuit "logrotate" {
   step "config" {
     for_each = var.logs
     file {
-      path    = local.files[each.key]
-      content = <<-EOT
+      path          = local.files[each.key]
+      content       = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         ${join(" ", formatlist("\"%s\"", each.value.paths))} {
           ${join("\n  ", local.directives[each.key])}
         }
       EOT
-      owner   = "root"
-      mode    = "0644"
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
 
       # The file needs the global settings, such as Ubuntu's "su root adm". The output is searched because logrotate
       # exits with status 0 after an unknown directive.

@@ -61,9 +61,10 @@ circuit "mail_relay" {
   # A name without a domain matches only at $myorigin.
   step "aliases" {
     file {
-      path    = "/etc/postfix/conn3x-aliases"
-      content = join("", flatten([for name, targets in var.aliases : [for key in [name, "${name}@localhost"] : "${key} ${join(", ", targets)}\n"]]))
-      mode    = "0644"
+      path          = "/etc/postfix/conn3x-aliases"
+      content       = join("", flatten([for name, targets in var.aliases : [for key in [name, "${name}@localhost"] : "${key} ${join(", ", targets)}\n"]]))
+      default_mode  = "0644"
+      private_group = "postfix"
     }
     notify    = [handler.restart]
     on_remove = "keep"
@@ -81,12 +82,12 @@ circuit "mail_relay" {
 
   step "settings" {
     file {
-      path    = "/etc/postfix/main.cf"
-      content = <<-EOT
+      path         = "/etc/postfix/main.cf"
+      content      = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         ${join("\n", [for name, value in local.settings : trimspace("${name} = ${indent(2, value)}")])}
       EOT
-      mode    = "0644"
+      default_mode = "0644"
     }
     notify    = [handler.restart]
     on_remove = "keep"

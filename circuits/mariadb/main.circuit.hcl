@@ -40,14 +40,15 @@ circuit "mariadb" {
 
   step "settings" {
     file {
-      path    = "/etc/mysql/mariadb.conf.d/90-conn3x.cnf"
-      content = <<-EOT
+      path          = "/etc/mysql/mariadb.conf.d/90-conn3x.cnf"
+      content       = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         [mariadbd]
         ${join("\n", [for name, value in local.settings : "${name} = \"${replace(value, "/[\"\\\\]/", "\\$0")}\""])}
       EOT
-      owner   = "root"
-      mode    = "0644"
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "mysql"
     }
     notify = [handler.restart]
   }

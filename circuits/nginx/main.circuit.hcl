@@ -30,11 +30,12 @@ circuit "nginx" {
   # validated before it is installed.
   step "config" {
     file {
-      path     = "/etc/nginx/nginx.conf"
-      content  = contains(["bullseye", "focal", "jammy"], host.facts.os.codename) ? replace(local.config, local.reject_handshake, "") : local.config
-      owner    = "root"
-      mode     = "0644"
-      validate = "nginx -t -q -c %s"
+      path          = "/etc/nginx/nginx.conf"
+      content       = contains(["bullseye", "focal", "jammy"], host.facts.os.codename) ? replace(local.config, local.reject_handshake, "") : local.config
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
+      validate      = "nginx -t -q -c %s"
     }
     notify = [handler.reload]
   }

@@ -35,23 +35,25 @@ circuit "node_exporter" {
 
   step "arguments" {
     file {
-      path     = "/etc/default/prometheus-node-exporter"
-      content  = <<-EOT
+      path          = "/etc/default/prometheus-node-exporter"
+      content       = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         ARGS='--web.listen-address=${can(regex("^[^\\[]*:", var.listen)) ? "[${var.listen}]" : var.listen}:${var.port} ${join(" ", local.arguments)}'
       EOT
-      owner    = "root"
-      mode     = "0644"
-      validate = "set -f; . %s && prometheus-node-exporter $ARGS --version"
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
+      validate      = "set -f; . %s && prometheus-node-exporter $ARGS --version"
     }
     notify = [handler.restart]
   }
 
   step "info" {
     file {
-      path    = "${local.textfile_directory}/conn3x.prom"
-      content = "conn3x_host_info{${join(",", concat(["host=\"${host.name}\""], local.labels))}} 1\n"
-      mode    = "0644"
+      path          = "${local.textfile_directory}/conn3x.prom"
+      content       = "conn3x_host_info{${join(",", concat(["host=\"${host.name}\""], local.labels))}} 1\n"
+      default_mode  = "0644"
+      private_group = "prometheus"
     }
   }
 

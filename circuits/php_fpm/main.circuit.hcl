@@ -55,14 +55,15 @@ circuit "php_fpm" {
   # After a syntax error, PHP would ignore the rest of the file and still start.
   step "settings" {
     file {
-      path     = "/etc/php/${local.php}/fpm/conf.d/99-conn3x.ini"
-      content  = <<-EOT
+      path          = "/etc/php/${local.php}/fpm/conf.d/99-conn3x.ini"
+      content       = <<-EOT
         ; Managed by Conn3x: changes by hand are reverted.
         ${join("\n", [for name, value in local.settings : "${name} = ${value}"])}
       EOT
-      owner    = "root"
-      mode     = "0644"
-      validate = <<-EOT
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
+      validate      = <<-EOT
         ${local.check_names}
         php${local.php} -n -r 'exit((int) (parse_ini_file($argv[1]) === false));' %s &&
           sed -n 's/^\([^; ]*\) = .*/\1/p' %s | check_names %s

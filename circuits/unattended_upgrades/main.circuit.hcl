@@ -22,8 +22,8 @@ circuit "unattended_upgrades" {
   # The file is validated because a syntax error in it would break every apt command.
   step "config" {
     file {
-      path     = "/etc/apt/apt.conf.d/52conn3x-upgrades"
-      content  = <<-EOT
+      path          = "/etc/apt/apt.conf.d/52conn3x-upgrades"
+      content       = <<-EOT
         // Managed by Conn3x: changes by hand are reverted.
         APT::Periodic::Enable "1";
         APT::Periodic::Update-Package-Lists "always";
@@ -35,9 +35,10 @@ circuit "unattended_upgrades" {
         Unattended-Upgrade::Automatic-Reboot "false";
         ${var.mail == "" ? "" : "Unattended-Upgrade::Mail \"${var.mail}\";\nUnattended-Upgrade::MailReport \"only-on-error\";"}
       EOT
-      owner    = "root"
-      mode     = "0644"
-      validate = "apt-config -c %s dump >/dev/null"
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "root"
+      validate      = "apt-config -c %s dump >/dev/null"
     }
   }
 

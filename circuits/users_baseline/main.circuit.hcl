@@ -47,15 +47,15 @@ circuit "users_baseline" {
 
   step "shell" {
     file {
-      path    = "/etc/profile.d/baseline.sh"
-      content = <<-EOT
+      path         = "/etc/profile.d/baseline.sh"
+      content      = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         umask ${local.umask}
         ${local.idle_time > 0 ? local.set_timeout : ""}
         HISTTIMEFORMAT='%F %T '
       EOT
-      owner   = "root"
-      mode    = "0644"
+      owner        = "root"
+      default_mode = "0644"
     }
   }
 
@@ -95,10 +95,11 @@ circuit "users_baseline" {
 
   step "cron" {
     file {
-      path    = "/etc/cron.allow"
-      content = join("", formatlist("%s\n", setunion(["root"], var.cron_users)))
-      owner   = "root"
-      mode    = "0644"
+      path          = "/etc/cron.allow"
+      content       = join("", formatlist("%s\n", setunion(["root"], var.cron_users)))
+      owner         = "root"
+      default_mode  = "0644"
+      private_group = "crontab"
     }
   }
 

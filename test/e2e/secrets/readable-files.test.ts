@@ -24,6 +24,22 @@ const [error, warning] = ["Error", "Warning"].map((one) => `${one}: Secret reada
   string,
 ];
 
+/** Compiles a circuit, and returns the exit status and the output of plain OpenTofu. */
+async function runOpenTofu(
+  { run, directory: cwd }: ReturnType<typeof createCircuitFixture>,
+  ...args: string[]
+) {
+  await run("compile");
+  const override = `"${providerAddress}" = "${dirname(providerFile)}"`;
+  writeFileSync(join(cwd, "tfrc"), `provider_installation {\ndev_overrides {\n${override}\n}\n}\n`);
+  const env = { ...process.env, TF_CLI_CONFIG_FILE: join(cwd, "tfrc") };
+  return new Promise<[unknown, string]>((resolve) =>
+    execFile(findEngines()[0]!.program, [...args, "-no-color"], { cwd, env }, (failure, stdout, stderr) =>
+      resolve([failure?.code ?? 0, stdout + stderr]),
+    ),
+  );
+}
+
 describeLab("secrets in world-readable files", () => {
   const { lab, host } = createKindFixture();
   const create = (steps: string) => createCircuitFixture(lab, steps, variable);
@@ -102,16 +118,33 @@ describeLab("secrets in world-readable files", () => {
     [0, permissions + ini("secret_value = var.pw")],
   ])("the plan of plain OpenTofu exits with %d", { timeout: 120_000 }, async (status, steps) => {
     await host().must(existing("644"));
-    const { run, directory: cwd } = create(steps);
-    await run("compile");
-    const override = `"${providerAddress}" = "${dirname(providerFile)}"`;
-    writeFileSync(join(cwd, "tfrc"), `provider_installation {\ndev_overrides {\n${override}\n}\n}\n`);
-    const env = { ...process.env, TF_CLI_CONFIG_FILE: join(cwd, "tfrc") };
-    const [code, output] = await new Promise<[unknown, string]>((resolve) =>
-      execFile(findEngines()[0]!.program, ["plan", "-no-color"], { cwd, env }, (failure, stdout, stderr) =>
-        resolve([failure?.code ?? 0, stdout + stderr]),
-      ),
-    );
+    const [code, output] = await runOpenTofu(create(steps), "plan");
     expect([code, output.includes("Secret readable")], output).toEqual([status, status === 1]);
+  });
+
+  test("plain OpenTofu keeps a new key and the secret of a module private", {
+    timeout: 120_000,
+  }, async () => {
+    const fixture = create(
+      file('default_mode = "0644"; private_group = "root"') +
+        step("k", "file", 'path = "/srv/s/d/k"; source = "age.key"') +
+        step("c", "file", 'path = "/srv/s/d/c"; content = file("age.key")'),
+    );
+    writeFileSync(join(fixture.directory, "age.key"), `AGE-SECRET-KEY-1${"QPZRY9X8GF".repeat(5)}\n`);
+    const [code, output] = await runOpenTofu(fixture, "apply", "-auto-approve");
+    expect(code, output).toBe(0);
+    expect(await host().must("cd /srv/s/d; stat -c %a f k c")).toBe("640\n600\n600\n");
+    expect((await runOpenTofu(fixture, "plan", "-detailed-exitcode"))[0]).toBe(0);
+  });
+
+  test("nginx serves a location with a token from a private file", { timeout: 300_000 }, async () => {
+    const location = `"return 200 \${var.pw};"`;
+    const sites = `{ api = { locations = { "/" = ${location} } } }`;
+    const { run } = create(`module "nginx" {\nsource = "conn3x//nginx"\nipv6 = false\nsites = ${sites}\n}`);
+    expect(await run("apply -auto-approve")).not.toContain("Secret readable");
+    expect(await host().must("stat -c %a /etc/nginx/nginx.conf")).toBe("640\n");
+    const request = `exec 3<>/dev/tcp/127.0.0.1/80; printf "GET / HTTP/1.0\\r\\n\\r\\n" >&3; cat <&3`;
+    expect(await host().must(`bash -c '${request}'`)).toContain("hunter-4711");
+    await run("plan -detailed-exitcode");
   });
 });
