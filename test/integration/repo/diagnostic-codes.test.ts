@@ -55,6 +55,7 @@ describe("diagnostic codes", () => {
 const allowedMatches: Readonly<Record<string, string>> = {
   "src/cli/render/circuits/settings-in-title.ts": "It searches the title of a plan row, not a diagnostic.",
   "src/core/hosts/host-diagnostics.ts": "It searches for messages of the C library, systemd and polkit.",
+  "src/diagnostics/unmasked-detail.ts": "It locates the masked text that it replaces, whatever its wording.",
   "src/engine/external/plan/located-errors.ts":
     "It searches the engine's error for a string that identifies a module in compiled HCL.",
   "src/engine/external/program/stderr-parser.ts": "It splits the engine's summaries into lines.",
