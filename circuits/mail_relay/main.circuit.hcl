@@ -58,13 +58,13 @@ circuit "mail_relay" {
     on_remove = "keep"
   }
 
-  # A name without a domain matches only at $myorigin.
+  # A name without a domain matches only at $myorigin. Postfix loads the table before it drops its privileges.
   step "aliases" {
     file {
       path          = "/etc/postfix/conn3x-aliases"
       content       = join("", flatten([for name, targets in var.aliases : [for key in [name, "${name}@localhost"] : "${key} ${join(", ", targets)}\n"]]))
       default_mode  = "0644"
-      private_group = "postfix"
+      private_group = "root"
     }
     notify    = [handler.restart]
     on_remove = "keep"

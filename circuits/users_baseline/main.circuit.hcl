@@ -95,11 +95,10 @@ circuit "users_baseline" {
 
   step "cron" {
     file {
-      path          = "/etc/cron.allow"
-      content       = join("", formatlist("%s\n", setunion(["root"], var.cron_users)))
-      owner         = "root"
-      default_mode  = "0644"
-      private_group = "crontab"
+      path         = "/etc/cron.allow"
+      content      = join("", formatlist("%s\n", setunion(["root"], var.cron_users)))
+      owner        = "root"
+      default_mode = "0644"
     }
   }
 

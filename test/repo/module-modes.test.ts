@@ -11,10 +11,13 @@ const listPublicFiles = (text: string) =>
     .filter(([block]) => /^ {6}(?:create_|file_)?mode += (?!"\d{3}0")/m.test(block))
     .map(([block]) => /path += "(.*)"/.exec(block)?.[1]);
 
-test("only certificates and the files in closed directories have a world-readable mode", () => {
-  const found = globSync("*/*.circuit.hcl", { cwd: circuits })
+const readModules = () =>
+  globSync("*/*.circuit.hcl", { cwd: circuits })
     .toSorted()
-    .flatMap((name) => listPublicFiles(readFileSync(join(circuits, name), "utf8")));
+    .map((name) => ({ name, text: readFileSync(join(circuits, name), "utf8") }));
+
+test("only certificates and the files in closed directories have a world-readable mode", () => {
+  const found = readModules().flatMap(({ text }) => listPublicFiles(text));
   expect(found).toEqual([
     "${local.directory}/ca.crt",
     "${local.directory}/${each.key}.crt",
@@ -22,4 +25,12 @@ test("only certificates and the files in closed directories have a world-readabl
     "${local.directory}/allowed_signers",
     "${local.home}/.ssh/known_hosts",
   ]);
+});
+
+test("a private group other than root follows the package that creates it", () => {
+  const found = readModules().flatMap(({ name, text }) => {
+    const [beforePackage = ""] = text.split(/^ {4}package \{$/m);
+    return /private_group += (?!"root")/.test(beforePackage) ? [name] : [];
+  });
+  expect(found).toEqual([]);
 });

@@ -27,7 +27,7 @@ describeLab("the mail_relay circuit", { timeout: 600_000 }, () => {
         user     = "servers"
         password = "${account.password}"
         sender   = "servers@example.org"
-        aliases  = { root = ["admin@example.org"] }
+        aliases  = { root = [sensitive("admin@example.org")] }
         settings = { ${settings} }
       }`);
     const send = (to: string, subject: string) =>
@@ -41,6 +41,7 @@ describeLab("the mail_relay circuit", { timeout: 600_000 }, () => {
     const output = await project.apply();
     await project.expectSettled();
     expect(output + project.read("terraform.tfstate")).not.toContain("HUSH");
+    expect(await host.must("stat -c %a /etc/postfix/conn3x-aliases")).toBe("640\n");
     expect(await host.must("ss -Hltn4 sport = :25")).toMatch(/^[^\n]* 127\.0\.0\.1:25 [^\n]*\n$/);
     await send("root", "first");
     await expect.poll(() => host.must("mailq"), { timeout: 30_000 }).toContain("certificate not verified");
