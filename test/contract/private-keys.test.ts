@@ -172,6 +172,13 @@ describe("default_mode", () => {
     expect(getMode()).toBe("640");
   });
 
+  test("shows only the resulting mode and group in the plan of a new file", async () => {
+    const { plan } = await apply(file('sensitive("hunter-4711")'));
+    const output = renderPlan(plan, { ...plainStyle, format: "circuits" });
+    expect(output).toContain(`mode 0640, group ${userInfo().gid}\n`);
+    expect(output).not.toMatch(/default_mode|private_group/);
+  });
+
   test("refuses a secret in a file that must stay public", async () => {
     await expect(embedded.plan(file('sensitive("hunter-4711")', 'default_mode = "0644"'))).rejects.toThrow(
       exposed,

@@ -321,6 +321,9 @@ const listSettingsInReasons = ({ decision }: PlannedChange): ReadonlySet<string>
     ),
   );
 
+/** The settings of a new object that only `-expand` shows. The planned `mode` and `group` are the result of the last two. */
+const secondarySettings = ["on_remove", "default_mode", "private_group"];
+
 /**
  * Renders the settings of a resource that will be created. Short values share one line, and each multi-line value is
  * previewed below it.
@@ -334,7 +337,7 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanO
   const identitySettings = new Set<string>(
     Object.entries(kind?.schema.attributes ?? {}).flatMap(([name, { identity }]) => (identity ? [name] : [])),
   );
-  const omitted = expand ? [] : ["on_remove", ...listSettingsInTitle(change)];
+  const omitted = expand ? [] : [...secondarySettings, ...listSettingsInTitle(change)];
   const values = listConfigurableSettings(change).flatMap((name): [string, Value][] => {
     const value = nullToUndefined(getEntries(change.after).get(name));
     // Omit `when = true`, which would otherwise clutter every step of a module that has a `when` condition.
