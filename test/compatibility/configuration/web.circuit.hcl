@@ -23,8 +23,10 @@ circuit "web" {
   }
   step "queue" {
     file {
-      path    = "/srv/shop/etc/queue.conf"
-      content = "size = 8\n"
+      path          = "/srv/shop/etc/queue.conf"
+      content       = "size = 8\n"
+      default_mode  = "0644"
+      private_group = "root"
     }
     notify = [handler.queue]
   }
