@@ -33,17 +33,17 @@ circuit "node_exporter" {
     }
   }
 
+  # A private file would not hide a secret, because every user can read the arguments in the process list.
   step "arguments" {
     file {
-      path          = "/etc/default/prometheus-node-exporter"
-      content       = <<-EOT
+      path         = "/etc/default/prometheus-node-exporter"
+      content      = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         ARGS='--web.listen-address=${can(regex("^[^\\[]*:", var.listen)) ? "[${var.listen}]" : var.listen}:${var.port} ${join(" ", local.arguments)}'
       EOT
-      owner         = "root"
-      default_mode  = "0644"
-      private_group = "root"
-      validate      = "set -f; . %s && prometheus-node-exporter $ARGS --version"
+      owner        = "root"
+      default_mode = "0644"
+      validate     = "set -f; . %s && prometheus-node-exporter $ARGS --version"
     }
     notify = [handler.restart]
   }

@@ -137,6 +137,17 @@ describeLab("secrets in world-readable files", () => {
     expect((await runOpenTofu(fixture, "plan", "-detailed-exitcode"))[0]).toBe(0);
   });
 
+  test("node_exporter refuses a sensitive argument, which ps would show", { timeout: 300_000 }, async () => {
+    const argument = '"--web.telemetry-path=/${var.pw}"';
+    const { run } = create(
+      `module "metrics" {\nsource = "conn3x//node_exporter"\narguments = [${argument}]\n}`,
+    );
+    // The package may restrict the file, so only the apply can decide.
+    expect(await run("plan")).toContain(warning);
+    expect(await run("apply -auto-approve", 1)).toContain(error);
+    expect(await host().must("grep -rls 'hunter-471[1]' /etc/default /proc/*/cmdline || true")).toBe("");
+  });
+
   test("nginx serves a location with a token from a private file", { timeout: 300_000 }, async () => {
     const location = `"return 200 \${var.pw};"`;
     const sites = `{ api = { locations = { "/" = ${location} } } }`;

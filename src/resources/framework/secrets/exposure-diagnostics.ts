@@ -60,7 +60,7 @@ function adviseOnFile(
   exists: boolean,
 ): string {
   if (config.default_mode) {
-    if (!config.private_group) return `The programs of all users must read that file. ${defaultAdvice}`;
+    if (!config.private_group) return `The module cannot keep that content private. ${defaultAdvice}`;
     return `The next change of the file makes it private. To do that now, run "chmod o= ${path}" on the host and apply again.`;
   }
   if ("file_mode" in settings)
