@@ -53,7 +53,8 @@ circuit "chrony" {
       drop_in = "without-clock"
       content = "[Unit]\nConditionCapability=\n[Service]\nEnvironment=\"DAEMON_OPTS=-F 1 -x\"\n"
     }
-    on_remove = "keep"
+    on_remove      = "keep"
+    allow_findings = { "reliability/missing-handler" = "The options file has the same flag, and its step restarts chrony." }
   }
 
   step "config" {

@@ -111,7 +111,6 @@ circuit "worker" {
     notify = [handler.restart]
   }
 
-  # The worker reads this file for each signature, so a change needs no restart.
   step "allowed_signers" {
     file {
       path    = "${local.directory}/allowed_signers"
@@ -119,6 +118,7 @@ circuit "worker" {
       owner   = "root"
       mode    = "0644"
     }
+    allow_findings = { "reliability/missing-handler" = "The worker reads this file for each signature." }
   }
 
   # Inside double quotes, systemd keeps line breaks and removes the backslash before ", \, ` and $ (systemd.exec(5)).

@@ -10,7 +10,13 @@ import {
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
 import { asPlainString } from "../input/redact.ts";
-import { getLogin, groupByMachine, isPresentResource, readFirewallRule } from "./instance-helpers.ts";
+import {
+  getHostName,
+  getLogin,
+  groupByMachine,
+  isPresentResource,
+  readFirewallRule,
+} from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const denyRest = exampleStep("rest", "firewall_rule", { action: '"deny"' });
@@ -28,6 +34,12 @@ export const firewallShutsSsh: BuiltInRule = {
     right: `${exampleStep("ssh", "firewall_rule", { port: '"22"', source: '"10.0.0.0/8"' })}\n${denyRest}`,
   },
   *analyze(snapshot) {
+    // A step whose keys are unknown has no host yet, and may allow the port on any of them.
+    const hasUnplacedRules = snapshot.resource_changes.some(
+      (resource) =>
+        isPresentResource(resource, "firewall_rule", "firewall_rules") && getHostName(resource) === undefined,
+    );
+    if (hasUnplacedRules) return;
     for (const resources of groupByMachine(snapshot)) {
       const steps = resources.filter((resource) => isPresentResource(resource, "firewall_rule"));
       const lists = resources.filter((resource) => isPresentResource(resource, "firewall_rules"));

@@ -5,6 +5,7 @@
 import type { ResourceChange } from "../analyzer.ts";
 import {
   fileKinds,
+  getKnownText,
   getServiceName,
   getStringSetting,
   groupByMachine,
@@ -28,6 +29,11 @@ const irregularConfigPaths: readonly (readonly [service: RegExp, path: RegExp])[
 /** Matches files that take effect without a service reload. */
 const noReloadNeededPattern = /^\/etc\/(?:cron|ssh\/(?!sshd_config))|htpasswd|\.(?:html?|sh)$/;
 
+const unitDirectory = "/etc/systemd/system/";
+
+const processSettingPattern =
+  /^[ \t]*(?!Exec(?:Condition|StartPre|StartPost|Reload|Stop|StopPost)\b)\w+[ \t]*=/m;
+
 const config = { path: '"/etc/nginx/conf.d/gzip.conf"', content: '"gzip_vary on;"' };
 const service = exampleStep("nginx", "service", { name: '"nginx"', running: "true" });
 
@@ -38,7 +44,7 @@ export const missingHandler: BuiltInRule = {
   help:
     "Without a handler, the service keeps running with its old configuration, and an error in the new configuration goes unnoticed until the next restart. " +
     "The rule checks files that are named after a managed service on the same host. These files are `/etc/NAME/…`, `/etc/NAME.conf`, " +
-    "`/etc/default/NAME`, the unit file and its drop-ins. The rule passes if the file's step or an enclosing module notifies any handler. It also passes if another step refers to that step or module in `triggers`.",
+    "`/etc/default/NAME`, the unit file and its drop-ins, if these configure the running process. The rule passes if the file's step or an enclosing module notifies any handler. It also passes if another step refers to that step or module in `triggers`.",
   example: {
     wrong: `${exampleStep("gzip", "file", config)}\n${service}`,
     right: `${exampleStep("gzip", "file", config, "notify = [handler.reload]")}\n${service}\nhandler "reload" {\n  service {\n    name   = "nginx"\n    action = "reload"\n  }\n}\n`,
@@ -75,15 +81,24 @@ function listRunningServices(resource: ResourceChange): readonly string[] {
 }
 
 function getConfigPath(resource: ResourceChange): string | undefined {
-  // Only the [Service] section affects a running service. The other sections of a unit control when it starts.
-  if (
-    isPresentResource(resource, "systemd_unit") &&
-    getStringSetting(resource, "content")?.includes("[Service]") !== false
-  )
-    return `/etc/systemd/system/${getStringSetting(resource, "name")}`;
-  return isPresentResource(resource, ...fileKinds, "tree", "link")
-    ? getStringSetting(resource, "path")
-    : undefined;
+  const isUnit = isPresentResource(resource, "systemd_unit");
+  if (!isUnit && !isPresentResource(resource, ...fileKinds, "tree", "link")) return undefined;
+  const path = isUnit
+    ? `${unitDirectory}${getStringSetting(resource, "name")}`
+    : getStringSetting(resource, "path");
+  const isWholeUnitFile = isUnit || (isPresentResource(resource, "file") && path?.startsWith(unitDirectory));
+  return isWholeUnitFile && !mayAffectRunningService(getKnownText(resource, "content")) ? undefined : path;
+}
+
+/**
+ * Checks whether the known text of a unit file configures the process of a service. Other sections than [Service] control
+ * when it starts, and the commands around a start, a reload or a stop are looked up when they are needed (systemd.service(5)).
+ */
+function mayAffectRunningService(text: string): boolean {
+  const sections = text.split(/^(?=\[\w+\])/m);
+  const hasKnownSection = sections.some((section) => section.startsWith("["));
+  if (!hasKnownSection) return true;
+  return sections.some((section) => section.startsWith("[Service]") && processSettingPattern.test(section));
 }
 
 function isServiceConfig(path: string, service: string): boolean {

@@ -252,9 +252,13 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
       file("/etc/redis/redis.conf") + service("redis-server"),
       file("/etc/ssh/sshd_config.d/a.conf") + service("ssh.service"),
       file("/etc/default/app") + service("app@1"),
-      step("systemd_unit", 'name = "app.service";;content = "[Service]\\n";;running = true'),
+      step("systemd_unit", 'name = "app.service";;content = "[Service]\\nUser=a";;running = true'),
+      step("systemd_unit", 'name = "app.service";;content = var.open;;running = true'),
     ],
     right: [
+      step("systemd_unit", 'name = "a.service";;drop_in = "b";;content = "[Service]\\nExecStartPre=a"') +
+        service("a"),
+      file("/etc/systemd/system/a.service.d/b.conf", "[Service]\\nExecReload=a") + service("a"),
       file("/etc/nginx/a.conf"),
       step("systemd_unit", 'name = "a.service";;drop_in = "b";;content = "[Unit]\\n"') + service("a"),
       file("/etc/nginx-old/a.conf") + service("nginx"),

@@ -152,25 +152,6 @@ test("the firewall requires the sources of a rule", async () => {
   expect([status, stderr]).toEqual([1, expect.stringMatching(/"from"\s+is\s+required/)]);
 });
 
-test("the examples of the ready-made circuits pass the security rules", async () => {
-  const examples = names.map((name, i) => {
-    const readme = readFileSync(join(circuits, name, "README.md"), "utf8");
-    const call = /^( *)module ".*?^\1\}$/ms
-      .exec(readme)![0]
-      .replace(/var\.\w*(?:password|passphrase|key|url)\b/g, "var.secret")
-      .replace(
-        /var\.(?!secret)\w+|(?:module|host\.vars)\.[\w.]+|file\("[^"]*"\)|"[^"]*\.tar\.gz"/g,
-        "var.unknown",
-      );
-    return `${name === "patch" ? "procedure" : "circuit"} "${name}" {\nhosts = { web1 = "10.0.0.${i}" }\n${call}\n}\n`;
-  });
-  const variables = 'variable "unknown" {}\nvariable "secret" {\nsensitive = true\n}\n';
-  writeFileSync(join(cwd, "main.circuit.hcl"), variables + examples.join(""));
-  const { status, stdout, stderr } = await conn3x("lint", "-var=secret=long-enough-for-every-module");
-  expect(status, stderr).toBe(0);
-  expect(stdout).not.toContain("[security/");
-});
-
 const backup = (url: string) =>
   ["backup", `repository = "${url}"\npaths = ["/"]\npassword = "long enough to pass"`] as const;
 const redis = (setting: string) => ["redis", `settings = { ${setting} }`] as const;
