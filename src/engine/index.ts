@@ -72,3 +72,4 @@ export { listSecrets } from "./plan/sensitive-file-diffs.ts";
 export { encodeBackup } from "./encryption/with-encryption.ts";
 export { ignoreInGit, ignoreStateInGit } from "./encryption/ignore-in-git.ts";
 export { BackendError } from "./state/state-backend.ts";
+export { listUserEdits } from "./user-reasons.ts";

@@ -5,8 +5,9 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Decision } from "../revision/plan-decision.ts";
 import type { HostFindings } from "../survey/report/host-findings.ts";
 import type { InstanceKey } from "../values/address.ts";
-import { isWhollyKnown } from "../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../values/nested-values.ts";
 import type { Value } from "../values/value.ts";
+import { valuesEqual } from "../values/value-equality.ts";
 import type { AggregateCheckResult } from "./state/check-results.ts";
 
 export interface Plan {
@@ -191,6 +192,12 @@ export const isStateUpkeep = ({ decision, type, before, after }: PlannedChange):
   decision.action === "delete"
     ? decision.reasons.some(({ keyRemoved }) => keyRemoved) && declaresAbsence(type, before)
     : decision.action === "update" && isLiveReadType(type) && isWhollyKnown(after);
+
+/** Checks whether a change is an update of the state alone. The provider changes `revision` if an update touches the host. */
+export function updatesOnlyState({ decision, before, after }: PlannedChange): boolean {
+  const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));
+  return decision.action === "update" && old !== undefined && now !== undefined && valuesEqual(old, now);
+}
 
 /**
  * Returns all instances in the state that a plan excludes, in no particular order. This is slow for a large state.

@@ -34,6 +34,8 @@ export interface RunOptions extends RunFilterOptions {
   readonly replace?: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether the run is an attempt of `-drift-only`, which removes no object. */
+  readonly repairsOnly?: boolean | undefined;
   /** Whether frozen hosts are changed like any other (`-include-frozen`). */
   readonly includesFrozen?: boolean | undefined;
   /** Whether the plan is applied without a prompt (`-auto-approve`). Defaults to false. */
@@ -78,8 +80,8 @@ export function withSavedOptions(
   problems: DiagnosticCollector,
 ): RunOptions {
   // Copy only these options. Otherwise a tampered plan file could override others, such as `statePath`.
-  const { mode, refresh, replace, adopts } = options;
-  const planned = { mode, refresh, replace, adopts, ...normalizeSelection(options) };
+  const { mode, refresh, replace, adopts, repairsOnly } = options;
+  const planned = { mode, refresh, replace, adopts, repairsOnly, ...normalizeSelection(options) };
   // The caller only displays the plan, so the values of ephemeral variables are not required.
   if (current.operation === "OperationTypePlan")
     return { ...current, ...planned, variables: getInputsForDisplay(options, current.variables) };
@@ -94,6 +96,7 @@ export const getOptionsToSave = (options: RunOptions): SavedPlanOptions => ({
   refresh: options.refresh,
   replace: options.replace ?? [],
   ...(options.adopts && { adopts: true }),
+  ...(options.repairsOnly && { repairsOnly: true }),
   ...getInputsToSave(options.variables, options.configuration),
   ...normalizeSelection(options),
 });

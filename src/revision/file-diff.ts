@@ -3,7 +3,8 @@
  * context lines, because they could contain the secrets of other steps.
  */
 
-import { generatedSettings } from "./generated-settings.ts";
+import { isDerivedFromPlace } from "../values/schema/attribute-flags.ts";
+import type { BlockSchema } from "../values/schema/schema.ts";
 
 /** A run of adjacent changed lines. The lines have no line endings. */
 export interface FileDiffHunk {
@@ -64,5 +65,5 @@ export function revealFileDiff(diff: FileDiff, mask: (line: string) => string): 
 }
 
 /** Checks whether the value of an attribute can end up in a file. The others only control how and when a step runs. */
-export const isContentAttribute = (name: string): boolean =>
-  !["ssh", "triggers", "when", "credentials", ...generatedSettings].includes(name);
+export const isContentAttribute = (schema: BlockSchema | undefined, name: string): boolean =>
+  !["ssh", "triggers", "when", "credentials"].includes(name) && !isDerivedFromPlace(schema?.attributes[name]);

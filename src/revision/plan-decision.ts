@@ -42,6 +42,8 @@ export type ChangeReasonKind =
   | "create"
   /** The configuration was edited. */
   | "config"
+  /** Only generated settings change, and only in the state (rule D8). Only `listUserReasons` returns it. */
+  | "bookkeeping"
   /** The resource was changed on the host since the last apply, and the change will be reverted. */
   | "drift"
   /** The resource is in the state but no longer exists on the host. */
@@ -79,7 +81,10 @@ export type ChangeReasonKind =
 
 export interface Reason {
   readonly kind: ChangeReasonKind;
-  /** For the reason `invalidated`, the setting or aspect of the step that an earlier step changes. */
+  /**
+   * For the reason `invalidated`, the setting or aspect of the step that an earlier step changes. For `config`, the part of
+   * the configuration that a generated setting stands for.
+   */
   readonly aspect?: string;
   readonly paths?: readonly Path[];
   readonly dependencies?: readonly string[];

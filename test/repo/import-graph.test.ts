@@ -60,7 +60,7 @@ const layers = parseTable({
     "values values/schema diagnostics host/ssh revision compiler core engine survey/report",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
     lang/eval host/ssh host/login host/rollout revision compiler core provider engine engine/json survey/report`,
-  analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
+  analyzers: `values values/schema diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval secrets
     lang/regexp host/ssh host/login host/rollout revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history survey/report`,
@@ -124,7 +124,9 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
 
 /** The modules directly in `src/engine` that its folders may import. They define or parse the data that passes between the stages. */
 const sharedEngineModules =
-  "apply-outcome engine event event-object-id event-runs-field plan run-options step-address".split(" ");
+  "apply-outcome engine event event-object-id event-runs-field plan run-options step-address user-reasons".split(
+    " ",
+  );
 
 function parseTable(table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> {
   return new Map(Object.entries(table).map(([layer, allowed]) => [layer, allowed.match(/\S+/g) ?? []]));

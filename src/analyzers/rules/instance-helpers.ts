@@ -1,6 +1,7 @@
 /** @module Helpers that the built-in rules use to inspect resource instances. */
-import { type FirewallRule, ruleFromSettings } from "../../resources/index.ts";
+import { type FirewallRule, kinds, ruleFromSettings } from "../../resources/index.ts";
 import { asObject } from "../../values/json/json-tree.ts";
+import { getGeneratedSetting } from "../../values/schema/attribute-flags.ts";
 import type { JsonObject, ResourceChange, Snapshot } from "../analyzer.ts";
 import { asPlainString } from "../input/redact.ts";
 
@@ -13,11 +14,11 @@ export const getKindName = ({ type }: ResourceChange): string =>
 
 /**
  * Checks whether a Conn3x resource should exist on its host: it is enabled, and its `state` is neither `absent` nor
- * `purged`. Pass `kinds`, such as `"file"`, to accept only those resource types.
+ * `purged`. Pass `names`, such as `"file"`, to accept only those resource types.
  */
-export const isPresentResource = (resource: ResourceChange, ...kinds: readonly string[]): boolean =>
+export const isPresentResource = (resource: ResourceChange, ...names: readonly string[]): boolean =>
   resource.conn3x.active &&
-  (kinds.length === 0 ? getKindName(resource) !== "" : kinds.includes(getKindName(resource))) &&
+  (names.length === 0 ? getKindName(resource) !== "" : names.includes(getKindName(resource))) &&
   resource.change.after?.state !== "absent" &&
   resource.change.after?.state !== "purged";
 
@@ -72,8 +73,9 @@ export function groupByMachine({ resource_changes, conn3x }: Snapshot): Iterable
   }).values();
 }
 
-/** The settings that the compiler fills with values of other steps. */
-export const generatedSettings = ["managed", "later_edits"];
+/** Checks whether the compiler fills a setting with the values of other steps, where the rules already check them. */
+export const isCopiedSetting = ({ type }: ResourceChange, name: string): boolean =>
+  getGeneratedSetting(kinds.get(type)?.schema.attributes[name])?.from === "other_steps";
 
 /** The step kinds (resource types) that write or edit the file named by their `path` setting. */
 export const fileKinds = [

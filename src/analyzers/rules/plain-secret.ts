@@ -3,9 +3,9 @@ import { isRevision } from "../../revision/revision.ts";
 import { at, formatPath } from "../../values/path.ts";
 import { findSecrets } from "../secret-patterns.ts";
 import {
-  generatedSettings,
   getKindName,
   getUncommentedText,
+  isCopiedSetting,
   isPresentResource,
   isSet,
 } from "./instance-helpers.ts";
@@ -29,7 +29,6 @@ const excludedSettings = [
   "after",
   "before",
   "ssh",
-  ...generatedSettings,
 ];
 
 export const plainSecret: BuiltInRule = {
@@ -59,7 +58,8 @@ export const plainSecret: BuiltInRule = {
         yield { path: name.split("."), message: `The setting "${name}" is hard-coded. ${advice}` };
     const searched = Object.keys(after ?? {})
       .concat(Object.keys(written).filter((name) => after?.[name] === undefined))
-      .filter((name) => after?.[name] !== null && isSet(resource, name) && !excludedSettings.includes(name))
+      .filter((name) => after?.[name] !== null && isSet(resource, name))
+      .filter((name) => !excludedSettings.includes(name) && !isCopiedSetting(resource, name))
       .map((name) => [
         name,
         typeof after?.[name] === "object" ? after[name] : getUncommentedText(resource, name),

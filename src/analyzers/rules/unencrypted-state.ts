@@ -3,7 +3,7 @@
 import { providerSchema } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { ResourceChange } from "../analyzer.ts";
-import { generatedSettings, getKindName, listSensitiveSettings } from "./instance-helpers.ts";
+import { getKindName, isCopiedSetting, listSensitiveSettings } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const encryptionAdvice = "encrypt the state with an encryption block";
@@ -38,7 +38,7 @@ export const unencryptedState: BuiltInRule = {
       for (const name of listSensitiveSettings(resource)) {
         const { writeOnly, type, computed, optional } = attributes[name] ?? {};
         // A condition reveals no secret, and a copy of a setting is reported at the setting itself.
-        const isCopy = generatedSettings.includes(name) || (computed && !optional);
+        const isCopy = isCopiedSetting(resource, name) || (computed && !optional);
         if (writeOnly !== undefined || type?.kind === "bool" || isCopy) continue;
         const alternative = adviseOnSetting(resource, name, attributes);
         yield {

@@ -8,8 +8,6 @@ import { validateConfiguration } from "../../engine/inspect/validate.ts";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { documentedKinds, kinds } from "../../resources/index.ts";
-import { generatedSettings } from "../../revision/generated-settings.ts";
-import { isServerArgument } from "../../values/schema/attribute-flags.ts";
 import { filterVisibleOptions } from "../command-line/option.ts";
 import { commandSet } from "../commands.ts";
 import { kindLimits } from "./kind-limits.ts";
@@ -64,10 +62,9 @@ test("the page of a kind describes or links each of its settings", () => {
   };
   const [, filledIn] = pages.get("settings.md")!.split("## Settings that Conn3x fills in");
   for (const kind of documentedKinds().filter((one) => !isFacts(one) && !isMaintenanceRecord(one)))
-    for (const [name, { description }] of Object.entries(kind.schema.attributes))
+    for (const [name, { description, internal }] of Object.entries(kind.schema.attributes))
       if (name in splitSettings(kind).resourceOnly.attributes) expect(filledIn).toContain(description);
-      else if (!generatedSettings.includes(name) && !isServerArgument(name))
-        expect(findDescription(getKindPagePath(kind), name), name).toContain(description);
+      else if (!internal) expect(findDescription(getKindPagePath(kind), name), name).toContain(description);
   expect(pages.get("steps/link.md")).toContain("(../settings.md#on_remove)");
   expect(pages.get("steps/query.md")).toContain("As in [`command`](command.md).");
 });

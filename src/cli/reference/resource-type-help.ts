@@ -2,6 +2,7 @@
 
 import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
+import { listPublicAttributes } from "../../values/schema/attribute-flags.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import {
   firstSentence,
@@ -51,7 +52,7 @@ export function formatKind(kind: KindReference, width: number): string {
     Object.entries(splitSettings(kind).block.attributes)
       .filter(([name, a]) => isConfigurable(a) && Boolean(a.required || used.has(name)) === isUsual)
       .map(([name, a]) => formatEntry(name, formatSettingNotes(schema, name, a), a.description, width));
-  const attributes = Object.entries(schema.attributes)
+  const attributes = listPublicAttributes(schema)
     .filter(([, a]) => !isConfigurable(a))
     .map(([name, a]) => formatEntry(name, formatSettingType(a), a.description, width));
   const section = (title: string, parts: readonly string[]) =>

@@ -1,8 +1,8 @@
 /** @module Renders the Markdown reference page for a step or handler type, such as `file` or `service`. */
 
 import type { KindReference } from "../../resources/framework/kind.ts";
-import { generatedSettings } from "../../revision/generated-settings.ts";
 import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
+import { listPublicAttributes } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { kindLimits } from "./kind-limits.ts";
 import { code, codeBlock, page } from "./markdown.ts";
@@ -43,33 +43,21 @@ export function getKindPagePath(kind: KindReference): string {
   return role === "action" ? `handlers/${getHandlerBlockName(name)}.md` : `steps/${name}.md`;
 }
 
-/** The settings of a resource that the compiler fills in, and therefore rejects in the block of a kind. */
-export const compilerSettings = [
-  "when",
-  "suppressed",
-  "managed",
-  "removed_earlier",
-  "removed_later",
-  "pinned_by_steps",
-  "later_edits",
-  ...generatedSettings,
-];
-
-/** Splits a kind's schema into the part that its block accepts and the settings that only its resource has. */
+/**
+ * Splits the public attributes of a kind into the part that its block accepts and the settings that only its resource has,
+ * because a circuit expresses them outside that block.
+ */
 export function splitSettings(kind: KindReference): Record<"block" | "resourceOnly", ResourceSchema> {
   const { schema, role } = kind;
   const names = isFacts(kind)
     ? []
     : role === "action"
-      ? [...compilerSettings, "triggers", "maintenance", "restore_on_failure"]
-      : compilerSettings;
-  // The generated settings are internal, so no page describes them.
+      ? ["when", "triggers", "restore_on_failure"]
+      : ["when"];
   const select = (isResourceOnly: boolean): ResourceSchema => ({
     ...schema,
     attributes: Object.fromEntries(
-      Object.entries(schema.attributes).filter(
-        ([name]) => !generatedSettings.includes(name) && names.includes(name) === isResourceOnly,
-      ),
+      listPublicAttributes(schema).filter(([name]) => names.includes(name) === isResourceOnly),
     ),
   });
   return { block: select(false), resourceOnly: select(true) };

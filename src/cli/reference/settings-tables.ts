@@ -4,8 +4,8 @@ import { posix } from "node:path";
 import { friendlyConstraintName } from "../../values/format-type.ts";
 import {
   explainIgnoreRestriction,
-  isServerArgument,
   listPathRoles,
+  listPublicAttributes,
 } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { code, table } from "./markdown.ts";
@@ -62,8 +62,8 @@ export function createRowFormatter(): RowFormatter {
 }
 
 export const listSettings = (schema: BlockSchema): readonly SchemaRow[] =>
-  Object.entries(schema.attributes)
-    .filter(([name, attribute]) => isConfigurable(attribute) && !isServerArgument(name))
+  listPublicAttributes(schema)
+    .filter(([, attribute]) => isConfigurable(attribute))
     .map(([name, attribute]) => ({
       name,
       type: formatSettingNotes(schema, name, attribute),
@@ -72,7 +72,7 @@ export const listSettings = (schema: BlockSchema): readonly SchemaRow[] =>
     }));
 
 export const listAttributes = (schema: BlockSchema): readonly SchemaRow[] =>
-  Object.entries(schema.attributes)
+  listPublicAttributes(schema)
     .filter(([, attribute]) => !isConfigurable(attribute))
     .map(([name, attribute]) => ({
       name,

@@ -99,14 +99,12 @@ export const whenFalseReason = 'its "when" condition is false';
  * Describes a step or handler that is skipped, for example because `when` is false, or that will stop being skipped.
  * Returns undefined in all other cases.
  */
-function describeSkipping(
-  { before, after, decision, role }: PlannedChange,
-  names: ChangeReasonLookups,
-): string | undefined {
+function describeSkipping(change: PlannedChange, names: ChangeReasonLookups): string | undefined {
+  const { before, after, decision, role } = change;
   if (decision.action !== "create" && decision.action !== "update") return undefined;
   const [was, is] = [isSkipped(before), isSkipped(after)];
   if (is && was)
-    return withReasons("is still skipped, but its state will be updated", decision.reasons, names);
+    return withReasons("is still skipped, but its state will be updated", explainReasons(change), names);
   if (is && decision.action === "create")
     return `will be skipped because ${role === "handler" ? "no step notifies it on this host" : whenFalseReason}`;
   const { keeps = "no_object" } = decision;
@@ -189,10 +187,12 @@ function describeRemoval(change: PlannedChange): string {
 }
 
 function describeHandler(
-  { decision: { action, reasons } }: PlannedChange,
+  change: PlannedChange,
   { outcome, cause, moment }: HandlerRun,
   names: ChangeReasonLookups,
 ): string {
+  const { action } = change.decision;
+  const reasons = explainReasons(change);
   if (cause === "unchanged") return actionPhrases.none;
   if (cause === "final_run" || moment === "update")
     return "will run because a step that notified it was removed";
@@ -247,9 +247,12 @@ export function describeReason(
     case "config":
     case "identity":
       if (imported) return `${formatSettingsWithVerb(paths, "differs", "differ")} from the imported object`;
+      if (aspect !== undefined) return `${aspect} changed in the configuration`;
       return paths.length === 0
         ? "its configuration changed"
         : `${pathList(paths)} changed in the configuration`;
+    case "bookkeeping":
+      return "Conn3x records new details about it";
     case "drift":
       return `${paths.length === 0 ? "it" : pathList(paths)} changed outside Conn3x`;
     case "gone":

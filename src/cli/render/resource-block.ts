@@ -1,12 +1,15 @@
 /**
  * @module Renders a planned change as a `resource` block with its attribute diffs, in the style of an OpenTofu plan.
  */
-import type { PlannedChange } from "../../engine/index.ts";
+import { listUserEdits, type PlannedChange } from "../../engine/index.ts";
 import { getDriftCause } from "../../engine/json/index.ts";
+import { kinds } from "../../resources/index.ts";
 import type { Decision, InstancePlanAction } from "../../revision/plan-decision.ts";
+import { rebuild } from "../../values/nested-values.ts";
 import type { Path } from "../../values/path.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import { isNull } from "../../values/value.ts";
+import { isNull, nullValue } from "../../values/value.ts";
 import { type ChangeSymbol, hiddenLine, line, type PlanOutputLine } from "./plan-line.ts";
 import { type DiffStyle, diffLines, entryDiffLines, valuesDiffer } from "./value-diff.ts";
 import { createLabelFormatter, getEntries, type ValueFormatter, valueLines } from "./value-lines.ts";
@@ -30,7 +33,8 @@ const marks: Record<InstancePlanAction, ChangeSymbol> = {
 /**
  * Returns the lines of the block for a change, from `~ resource "conn3x_file" "web__config" {` to the closing brace.
  */
-export function renderResourceBlock(change: PlannedChange, formatter: ValueFormatter): PlanOutputLine[] {
+export function renderResourceBlock(planned: PlannedChange, formatter: ValueFormatter): PlanOutputLine[] {
+  const change = withoutInternalAttributes(planned);
   const { decision, before, after } = change;
   const style: DiffStyle = {
     ...formatter,
@@ -38,7 +42,7 @@ export function renderResourceBlock(change: PlannedChange, formatter: ValueForma
     // Annotate drifted attributes only if the configuration also changed. Otherwise, the comment above the block
     // already attributes the whole change to drift.
     drifted:
-      decision.edits.length === 0 || decision.isRestored
+      listUserEdits(change).length === 0 || decision.isRestored
         ? []
         : decision.drift.map(({ path }) => path).filter((path) => getDriftCause(change, path) === undefined),
   };
@@ -53,6 +57,20 @@ export function renderResourceBlock(change: PlannedChange, formatter: ValueForma
     ...inner,
     line(0, " ", "}"),
   ];
+}
+
+/** Removes the internal attributes of a step or handler. The author of a plain resource has written all of its settings. */
+function withoutInternalAttributes(change: PlannedChange): PlannedChange {
+  const schema = kinds.get(change.type)?.schema;
+  if (schema === undefined || change.role === undefined) return change;
+  const strip = (object: Value, own: BlockSchema): Value =>
+    rebuild(object, (value, step) => {
+      if (!("attribute" in step)) return strip(value, own);
+      if (own.attributes[step.attribute]?.internal) return nullValue(value.type);
+      const block = own.blocks[step.attribute];
+      return block === undefined ? value : strip(value, block);
+    });
+  return { ...change, before: strip(change.before, schema), after: strip(change.after, schema) };
 }
 
 /**

@@ -5,9 +5,9 @@ import { exactJson, type SnapshotFile } from "../../engine/json/index.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
+import { getGeneratedSetting } from "../../values/schema/attribute-flags.ts";
 import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
-import { compilerSettings } from "../reference/resource-type-page.ts";
 import { getEntries } from "../render/value-lines.ts";
 
 export interface SnapshotDifference {
@@ -60,11 +60,8 @@ export function compareWithSnapshot(
 
 const exists = (object: Value): boolean => !isNull(object) && getPath(object, at("when"))?.data !== false;
 
-/**
- * The attributes that are excluded from the comparison, because they only control when a step runs or are derived from
- * other steps.
- */
-const bookkeepingAttributes = [...compilerSettings, "triggers"];
+/** The attributes that are excluded from the comparison, because they only control when a step runs. */
+const schedulingAttributes = ["when", "triggers"];
 
 /** The computed checksum attributes. A difference in one of them means that the local `source` file has changed. */
 const contentHashes = ["sha256", "source_sha256", "files"];
@@ -82,9 +79,8 @@ function diffSettings(type: string, before: Value, after: Value): SnapshotDiffer
     const isNotYetKnown =
       (attribute?.computed ?? schema === undefined) &&
       (isUnknown(b) || (a !== undefined && !isWhollyKnown(a)));
-    return (
-      !isResult && !isNotYetKnown && !bookkeepingAttributes.includes(name) && exactJson(a) !== exactJson(b)
-    );
+    const isBookkeeping = schedulingAttributes.includes(name) || getGeneratedSetting(attribute) !== undefined;
+    return !isResult && !isNotYetKnown && !isBookkeeping && exactJson(a) !== exactJson(b);
   });
   if (names.length === 0) return undefined;
   const marked = [before, after].flatMap((object) => [

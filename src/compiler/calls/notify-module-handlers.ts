@@ -9,7 +9,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
-import { generatedSettings } from "../../revision/generated-settings.ts";
+import { getGeneratedSetting } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import {
   type CircuitDeclaration,
@@ -30,15 +30,8 @@ import { formatExposedHandlerKey } from "./exposed-handlers.ts";
 import { handlersOutput, hostNameVariable } from "./module-interface-names.ts";
 import { buildCircuitChanges } from "./notify-triggers.ts";
 
-/** The arguments that the compiler generates for every handler, and therefore does not copy. */
-const generatedArguments = [
-  ...generatedSettings,
-  "when",
-  "suppressed",
-  "triggers",
-  "ssh",
-  "restore_on_failure",
-];
+/** The public arguments that the compiler generates for every handler, and therefore does not copy. */
+const generatedArguments = ["when", "triggers", "ssh", "restore_on_failure"];
 
 const isBefore = (step: StepOrModuleCall, call: ModuleCallDeclaration): boolean =>
   step.block.start < call.block.start;
@@ -150,8 +143,11 @@ function declareCopy(
     build.path("host", "name"),
   );
   const instance = build.attributeOf(exposed, "instance");
+  const isGenerated = (setting: string): boolean =>
+    generatedArguments.includes(setting) ||
+    getGeneratedSetting(kind.schema.attributes[setting]) !== undefined;
   const settings = body.items.flatMap((item) =>
-    item.kind === "attribute" && !generatedArguments.includes(item.name)
+    item.kind === "attribute" && !isGenerated(item.name)
       ? [build.attribute(item.name, build.attributeOf(instance, item.name))]
       : [],
   );

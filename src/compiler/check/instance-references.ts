@@ -6,6 +6,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, Expression, IndexAccess } from "../../lang/hcl/syntax-tree.ts";
+import { listPublicNames } from "../../values/schema/attribute-flags.ts";
 import type { KindRegistry, ResourceTypeDeclaration } from "../declare/declaration.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { Resource } from "../model.ts";
@@ -77,8 +78,9 @@ function checkAttributeExists(
   node: AttributeAccess,
   { resource, kind }: ReferenceTarget,
 ): Diagnostic | undefined {
-  const names = [...Object.keys(kind.schema.attributes), ...Object.keys(kind.schema.blocks)].sort();
-  if (names.includes(node.name)) return undefined;
+  const { attributes, blocks } = kind.schema;
+  if (Object.hasOwn(attributes, node.name) || Object.hasOwn(blocks, node.name)) return undefined;
+  const names = listPublicNames(kind.schema).toSorted();
   const facts = resource.origin?.kind === "facts";
   const offered = facts ? listFactNames(kind) : names;
   return errorDiagnostic(

@@ -8,9 +8,11 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { findClosestName, suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { listPublicAttributes } from "../../values/schema/attribute-flags.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { findArgumentAdvice, type UnsupportedArgumentHint } from "../declare/ansible-keywords.ts";
 import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";
+import { findGeneratedSettingAdvice } from "../declare/generated-setting-advice.ts";
 import { isNeverNull, isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import { checkNumberStrings } from "./lossy-number-conversions.ts";
@@ -22,6 +24,8 @@ export interface SettingsValidationContext {
   readonly block: Block;
   /** Whether the block is a resource or data source, whose login can be an argument. */
   readonly isResource?: boolean;
+  /** Whether the block is the kind block of a step or handler, which must not contain generated settings. */
+  readonly isKindBlock?: boolean;
   /** Error hints for settings that exist in the schema but are not allowed in this block, keyed by setting name. */
   readonly misplacedAdvice?: Readonly<Record<string, string>>;
 }
@@ -114,7 +118,9 @@ function checkAttribute(
     report(errorDiagnostic(code, summary, detail, { range }));
     return undefined;
   };
-  const misplacedAdvice = getOwnProperty(context.misplacedAdvice, name);
+  const misplacedAdvice =
+    getOwnProperty(context.misplacedAdvice, name) ??
+    (context.isKindBlock ? findGeneratedSettingAdvice(schema, name) : undefined);
   if (misplacedAdvice !== undefined)
     return fail("misplaced-setting", `Misplaced setting ${quoted(name)}`, misplacedAdvice);
   if (name === "ssh" && context.isResource && "ssh" in schema.blocks) return item;
@@ -252,7 +258,7 @@ const listAllowedNames = (
 
 const listConfigurableNames = (schema: BlockSchema): readonly string[] =>
   [
-    ...Object.entries(schema.attributes)
+    ...listPublicAttributes(schema)
       .filter(([, attribute]) => isConfigurable(attribute))
       .map(([name]) => name),
     ...Object.keys(schema.blocks),

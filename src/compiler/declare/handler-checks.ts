@@ -6,12 +6,9 @@ import { getEffectiveBlockType, readDynamicBlock } from "./dynamic-block.ts";
 /** The types of the blocks that contain the checks before and after a handler's action. */
 export const checkBlockTypes: readonly string[] = ["check", "verify"];
 
-/** The advice for the restore settings, if they are written in the wrong place. */
+/** The advice for `restore_on_failure`, if it is written in the wrong place. */
 export const restoreAdvice = {
   restore_on_failure: 'The "restore_on_failure" argument belongs directly in a handler block. Move it there.',
-  restore_name: "Remove this setting. Conn3x sets it automatically if the handler restores files.",
-  restored_by:
-    "Remove this setting. Conn3x sets it automatically if a step notifies a handler that restores files.",
 };
 
 /** Checks whether a block is a `check` or `verify` block, or a `dynamic` block that generates them. */

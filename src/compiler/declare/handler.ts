@@ -12,7 +12,7 @@ import { checkBoolean } from "../check/literal-values.ts";
 import { declareAllowances } from "./allow-findings.ts";
 import { readBody } from "./body-reader.ts";
 import type { HandlerDeclaration, KindRegistry } from "./declaration.ts";
-import { checkBlockTypes, declareHandlerChecks, isCheckBlock, restoreAdvice } from "./handler-checks.ts";
+import { checkBlockTypes, declareHandlerChecks, isCheckBlock } from "./handler-checks.ts";
 import { readNameLabel } from "./labels.ts";
 import { declareKind, findKindSettingAdvice } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
@@ -146,9 +146,6 @@ function getArgumentAdvice(name: string): string | undefined {
       return "This argument is available only in steps.";
     case "depends_on":
       return "A handler runs after all steps and earlier handlers of its circuit. To run the handler before a particular step, add the handler to that step's depends_on.";
-    case "restore_name":
-    case "restored_by":
-      return restoreAdvice[name];
     case "tags":
       return "A handler runs whenever a selected step notifies it. Set the tags on the notifying steps instead.";
     default:

@@ -13,6 +13,7 @@ import { factsType } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import { kindByAnsibleModule } from "./ansible-keywords.ts";
 import type { KindRegistry, ResourceTypeDeclaration } from "./declaration.ts";
+import { findGeneratedSettingAdvice } from "./generated-setting-advice.ts";
 import { convertTemplateToFile } from "./template.ts";
 
 /** The resource types that only the compiler adds to a circuit. */
@@ -109,13 +110,14 @@ const misplacedError = (item: Attribute | Block, advice: string): Diagnostic =>
 /** Returns the advice for a name in a step or handler if it is a setting of the member's kind. */
 export function findKindSettingAdvice(member: Block, name: string, kinds: KindRegistry): string | undefined {
   const role = member.type === "step" ? "step" : "action";
-  const owner = member.body.items.find((item) => {
-    if (item.kind !== "block") return false;
+  for (const item of member.body.items) {
+    if (item.kind !== "block") continue;
     const kind =
       item.type === templateStep.name ? templateStep : kinds.get(formatResourceType(role, item.type));
-    return kind !== undefined && hasSetting(kind.schema, name) && !kind.schema.attributes[name]?.internal;
-  });
-  return owner && `Move it into the "${getItemName(owner)}" block.`;
+    if (kind === undefined || !hasSetting(kind.schema, name)) continue;
+    return findGeneratedSettingAdvice(kind.schema, name) ?? `Move it into the "${getItemName(item)}" block.`;
+  }
+  return undefined;
 }
 
 /** Reports the `manual` block that `conn3x migrate ansible` writes for a task that it cannot translate. */

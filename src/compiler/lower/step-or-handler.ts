@@ -66,24 +66,12 @@ const misplacedAdvice = {
   drift: 'The "drift" block belongs directly in the step. Move it up one level.',
   skipped: "Conn3x computes this attribute. Remove it.",
   applied: "Conn3x computes this attribute. Remove it.",
-  managed:
-    "Remove this setting. Conn3x sets it automatically to the paths that other steps manage on the host.",
-  removed_earlier:
-    "Remove this setting. Conn3x sets it automatically to the list of packages that earlier steps uninstall.",
-  removed_later:
-    "Remove this setting. Conn3x sets it automatically to the list of packages that later steps uninstall.",
   pinned_by_steps:
     'Use "exclude" instead. Conn3x sets this setting automatically to the list of packages that other steps pin.',
   maintenance:
     'Remove this setting. To run an action around changes, add a "maintenance" block to the circuit.',
-  later_edits:
-    "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
-  delegated: 'Remove this setting. Conn3x sets it automatically if the step has "run_on".',
-  removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "on_remove".',
   loop_lock:
     'Remove this setting. To let the instances of the step overlap, set "sequential = false" in the step.',
-  step_address: "Remove this setting. Conn3x sets it automatically.",
-  migration_scope: "Remove this setting. Conn3x sets it automatically.",
   ...restoreAdvice,
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
@@ -115,6 +103,7 @@ export function lowerStep(
     {
       blockName: kind.name,
       block: settings,
+      isKindBlock: true,
       misplacedAdvice: kind.role === "step" ? misplacedAdvice : actionAdvice,
     },
     report,
@@ -277,7 +266,7 @@ export function lowerHandler(
     check: 'The "check" block belongs directly in the handler. Move it up one level.',
     verify: 'The "verify" block belongs directly in the handler. Move it up one level.',
   };
-  const setting = { blockName: kind.name, block: settings, misplacedAdvice: advice };
+  const setting = { blockName: kind.name, block: settings, isKindBlock: true, misplacedAdvice: advice };
   const action = checkSettings(settings.body, kind.schema, setting, report);
   const written = { ...action, items: [...action.items, ...validateCheckBlocks(handler, kind, report)] };
   const build = buildAt(handler.nameRange);

@@ -26,6 +26,8 @@ export class StoredGroups {
   #getSupplied: (() => GroupMembership) | undefined;
   #forgotten: readonly string[] = [];
   #isPaused = false;
+  /** The stored groups of each compared host, while they are held. */
+  #held: Map<string, readonly string[]> | undefined;
   /** A former member of each vanished group. */
   readonly #vanished = new Map<string, string>();
   /** Whether all compared instances of a host have its current groups. */
@@ -48,6 +50,11 @@ export class StoredGroups {
     this.#isPaused = true;
   }
 
+  /** Records the groups only of hosts that have none yet. An unattended repair must not accept an edit of the inventory. */
+  hold(): void {
+    this.#held = new Map();
+  }
+
   get #inventory(): GroupMembership {
     return (this.#getSupplied ?? this.#getConfigured)();
   }
@@ -61,6 +68,7 @@ export class StoredGroups {
   compare(bytes: Uint8Array, ssh: Value | undefined, host?: string): void {
     const stored = decodeHostGroups(bytes);
     if (stored === undefined || this.#isPaused) return;
+    this.#held?.getOrInsert(stored.host, stored.names);
     const inventory = this.#inventory;
     if (this.#unchanged.get(stored.host) !== false)
       this.#unchanged.set(stored.host, isSameData(inventory.getGroups(stored.host), stored.names));
@@ -88,7 +96,8 @@ export class StoredGroups {
     const stored = decodeHostGroups(bytes);
     const host = knownHost ?? inventory.findHost(getSshBlock(state)) ?? stored?.host;
     // A step with private data counts as applied. See `plan-disabling.ts`.
-    const names = wasSkipped(getFields(state)) ? undefined : inventory.getGroups(host);
+    const held = this.#held && (stored?.names ?? this.#held.get(host ?? ""));
+    const names = wasSkipped(getFields(state)) ? undefined : (held ?? inventory.getGroups(host));
     const groups = host !== undefined && names?.length ? { host, names } : undefined;
     if (isSameData(groups, stored)) return response;
     return { ...response, private: updatePrivate(kind.schema, bytes, { groups }) };

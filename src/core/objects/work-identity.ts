@@ -2,27 +2,24 @@
 
 import { getDeclaredRoute, getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
-import { generatedSettings } from "../../revision/generated-settings.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import type { DeclaredMachine } from "../../values/host-identifiers.ts";
 import { getFields, getStringAt, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
-import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
-import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
+import { getRecordedResults, isDerivedFromPlace } from "../../values/schema/attribute-flags.ts";
+import { attributeEntries, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { getOnboardingRole } from "../adoption/onboarding-role.ts";
 import { runsAnsible } from "../guards/kind-safeguards.ts";
 
 type NamedSchema = { readonly name: string; readonly schema: ResourceSchema };
 
-/** The settings that the compiler derives from the position of a handler, or that do not describe its action. */
-const derivedSettings: ReadonlySet<string> = new Set([
+/** The public settings that do not describe the action of a handler. */
+const schedulingSettings: ReadonlySet<string> = new Set([
   "triggers",
-  "suppressed",
   "when",
-  ...generatedSettings,
   "credentials",
   "restore_on_failure",
 ]);
@@ -95,8 +92,11 @@ export const isAmong = (paths: readonly string[], object: Value): boolean =>
 
 const listActionSettings = (schema: ResourceSchema): ReturnType<typeof attributeEntries> =>
   attributeEntries(schema).filter(
-    ([name, { required, optional, writeOnly }]) =>
-      (required || optional) && !writeOnly && !derivedSettings.has(name),
+    ([name, attribute]) =>
+      isConfigurable(attribute) &&
+      !attribute.writeOnly &&
+      !schedulingSettings.has(name) &&
+      !isDerivedFromPlace(attribute),
   );
 
 function formatSettings(

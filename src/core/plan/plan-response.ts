@@ -213,7 +213,8 @@ function getVisibleFileDiffs(
   const diffs = results.flatMap((result) => result?.fileDiffs ?? []);
   if (hasSecretForm(kind, prior) || hasSecretForm(kind, planned)) return diffs.map(hideWriteOnlyDiff);
   const hasSecret = sensitivePaths.some(
-    ([first]) => first === undefined || ("attribute" in first && isContentAttribute(first.attribute)),
+    ([first]) =>
+      first === undefined || ("attribute" in first && isContentAttribute(kind.schema, first.attribute)),
   );
   return hasSecret ? diffs.map((diff) => hideFileDiff(diff, "sensitive")) : diffs;
 }

@@ -8,13 +8,19 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { type ChangeReasonKind, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
+import {
+  type ChangeReasonKind,
+  getPendingWork,
+  type PropertyChange,
+  type Reason,
+} from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import { withoutReads } from "../event.ts";
-import { isStateUpkeep, type PlannedChange } from "../plan.ts";
+import { isStateUpkeep, type Plan, type PlannedChange, updatesOnlyState } from "../plan.ts";
 import type { RunOptions } from "../run-options.ts";
+import { copiesOtherSteps, listUserEdits, listUserReasons } from "../user-reasons.ts";
 import { createFailedRun, type RunAwaitingApply } from "./run.ts";
 
 /** A change that is not a drift repair. The reason is a phrase that follows the name of its step. */
@@ -39,9 +45,9 @@ export async function startDriftOnlyRun(
   const [withheld, exclude] = [[] as string[], [...(options.exclude ?? [])]];
   let { events } = options;
   for (let refresh = false; ; refresh = true) {
-    const run = await start({ ...options, refresh, withheld, exclude, events });
-    const found = findObstacles(run.plan?.changes ?? [], refresh);
+    const run = await start({ ...options, repairsOnly: true, refresh, withheld, exclude, events });
     if (run.plan === undefined || options.signal?.aborted) return run;
+    const found = findObstacles(run.plan, refresh);
     if (refresh && found.length === 0) return withObstacles(run, [...obstacles.values()]);
     const errors = await run.close();
     if (errors.length > 0) return createFailedRun(errors);
@@ -62,13 +68,19 @@ export async function startDriftOnlyRun(
   }
 }
 
-const findObstacles = (changes: readonly PlannedChange[], isRefreshed: boolean): readonly Obstacle[] =>
-  changes
+function findObstacles({ changes, coverage }: Plan, isRefreshed: boolean): readonly Obstacle[] {
+  // The edit of a step that the user has not selected shows only in the settings that other steps copy from it.
+  const omitsSteps =
+    coverage !== undefined && (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances);
+  const mayHideEdits = omitsSteps && !isRefreshed;
+  return changes
     .flatMap((change) => {
-      const reason = findReason(change, isRefreshed);
+      const reason =
+        mayHideEdits && copiesOtherSteps(change) ? reasons.edit : findReason(change, isRefreshed);
       return reason === undefined ? [] : [{ change, reason }];
     })
     .sort((a, b) => reasonOrder.indexOf(a.reason) - reasonOrder.indexOf(b.reason));
+}
 
 /** The reasons for a review. A host is listed with the first one that applies to any of its changes. */
 const reasons = {
@@ -108,28 +120,51 @@ function findReason(change: PlannedChange, isRefreshed: boolean): string | undef
     return reasons.machine;
   if (isLiveReadType(type)) return has("create", "removed", "host_removed") ? reasons.edit : undefined;
   if (decision.isRestored || getPendingWork(decision) !== undefined) return reasons.unfinished;
-  const isReplacedForDrift = decision.drift.length > 0 && decision.edits.length === 0;
+  const causes = listUserReasons(change).filter((reason) => !leavesStepAsItIs(change, reason));
+  if (causes.length === 0 && updatesOnlyState(change)) return undefined;
+  const isReplacedForDrift = decision.drift.length > 0 && listUserEdits(change).length === 0;
   const isRepair = ({ kind }: { readonly kind: ChangeReasonKind }) =>
     repairReasons.includes(kind) || (isReplacedForDrift && ["cannot_update", "identity"].includes(kind));
-  if (!decision.reasons.every(isRepair)) return reasons.edit;
-  const doesNothing = isIdle(decision) || wasSkipped(getFields(change.after)) || leavesHostUnchanged(type);
+  if (!causes.every(isRepair)) return reasons.edit;
+  const isDisabled = wasSkipped(getFields(change.after));
+  const losesLastStep = change.role === "handler" && isDisabled && !wasSkipped(getFields(change.before));
+  if (losesLastStep) return reasons.edit;
+  const doesNothing = isIdle(decision) || isDisabled || leavesHostUnchanged(type);
   if (doesNothing) return undefined;
   if (has("triggers") && hidesEdit(change, isRefreshed)) return reasons.edit;
   if (!isRefreshed) return undefined;
   if (describeDataLoss(change) !== undefined) return reasons.dataLoss;
   const risk = findRepairRisk(change);
   if (risk !== undefined) return reasons[risk];
-  return has("unknown_input") ? reasons.unknown : undefined;
+  return causes.some(({ kind }) => kind === "unknown_input") ? reasons.unknown : undefined;
+}
+
+/**
+ * Checks whether a reason only updates the state, and nothing that a later apply relies on (rule D8). An upgrade causes
+ * such updates in generated settings, and in the conditions and disabled steps of a ready-made module.
+ */
+function leavesStepAsItIs(
+  { role, decision, before, after }: PlannedChange,
+  { kind, paths = [] }: Reason,
+): boolean {
+  if (kind === "bookkeeping") return true;
+  if (kind !== "config" || role !== "step" || decision.action !== "update") return false;
+  const [old, now] = [getFields(before), getFields(after)];
+  if (wasSkipped(old) !== wasSkipped(now)) return false;
+  // A step that has been applied may still own its object while it is disabled.
+  if (wasSkipped(now)) return now!.get("applied")!.data !== true;
+  return paths.length > 0 && paths.every((path) => getRootName(path) === "when");
 }
 
 /**
  * Checks whether a triggered change stems from an edit, such as an added `notify`. A repair makes the revision of its step
  * unknown (rule C2), and changes no known setting.
  */
-function hidesEdit({ decision, isShared }: PlannedChange, isRefreshed: boolean): boolean {
+function hidesEdit(change: PlannedChange, isRefreshed: boolean): boolean {
+  const { decision, isShared } = change;
   if (decision.action === "create") return true;
   const [triggers, others] = [true, false].map((wanted) =>
-    decision.edits.filter(({ path }) => (getRootName(path) === "triggers") === wanted),
+    listUserEdits(change).filter(({ path }) => (getRootName(path) === "triggers") === wanted),
   );
   const isKnown = ({ after }: PropertyChange) => after === undefined || isWhollyKnown(after);
   if (others!.some(isKnown)) return true;

@@ -101,6 +101,7 @@ export async function planState(
   const start = await prepareState(options, loaded, store, problems);
   if (problems.failed) return undefined;
   supplyInventory(provider.storedGroups, mode, () => loaded);
+  if (options.repairsOnly) provider.storedGroups?.hold();
   const decided = await buildPlan(
     {
       loaded,
@@ -127,7 +128,8 @@ export async function planState(
     },
     problems,
   );
-  if (decided === undefined) return undefined;
+  // `-drift-only` leaves out the hosts with removals, and repairs the others.
+  if (decided === undefined || options.repairsOnly) return decided;
   const errors = checkVanishedGroups(provider.storedGroups, decided.plan, loaded, start.state);
   return problems.reportAll(errors) ? decided : undefined;
 }

@@ -16,6 +16,7 @@ import { ApplyEventRecorder, type ChangeApplyStatus } from "../json/apply-result
 import { type ChangeEffect, classifyEffect } from "../json/change-effect.ts";
 import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
 import { subjectFromAddress } from "../step-address.ts";
+import { listUserReasons } from "../user-reasons.ts";
 import type { ChangeResult, RecordedChange, RecordedReason } from "./run-record.ts";
 import { type RunDescription, type RunRecording, startRecording } from "./run-recording.ts";
 
@@ -144,7 +145,7 @@ const describeChange = memoize((change: PlannedChange) => ({
   host: change.host,
   type: change.type,
   // Every step of a procedure is new to its empty state, which is no reason for a change.
-  reasons: change.condition === undefined ? change.decision.reasons.map(toRecordedReason) : [],
+  reasons: change.condition === undefined ? listUserReasons(change).map(toRecordedReason) : [],
   movedFrom: change.movedFrom && describeOrigin(subjectFromAddress(change.movedFrom), change.host),
   ...describeForHistory(change),
 }));

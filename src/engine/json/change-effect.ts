@@ -7,10 +7,8 @@ import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
-import { getFields } from "../../values/nested-values.ts";
 import { isObservable } from "../../values/schema/schema.ts";
-import { valuesEqual } from "../../values/value-equality.ts";
-import type { PlannedChange } from "../plan.ts";
+import { type PlannedChange, updatesOnlyState } from "../plan.ts";
 
 /**
  * The effect of a planned change on its host.
@@ -59,7 +57,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (decision.runEvidence?.obstacle || isRecordedWithoutRunning(decision)) return "recorded";
   if (isSkipped(after))
     return action === "update" && !isSkipped(before) ? classifyRemoval(change) : "left_out";
-  if (action === "update" && (!changesRevision(change) || (isIdle(decision) && !isSkipped(before))))
+  if (action === "update" && (updatesOnlyState(change) || (isIdle(decision) && !isSkipped(before))))
     return "recorded";
   if (isCheck(type)) return "checked";
   return hasReadableObject(type) ? classifyObjectChange(change) : "runs";
@@ -97,7 +95,7 @@ function classifyObjectChange({ decision, type, before, after }: PlannedChange):
 
 function classifyImport(change: PlannedChange): ChangeEffect {
   const { decision, type } = change;
-  if (decision.action === "none" || leavesHostAlone(decision) || !changesRevision(change)) return "adopted";
+  if (decision.action === "none" || leavesHostAlone(decision) || updatesOnlyState(change)) return "adopted";
   return declaresAbsence(type, change.after) ? "removed" : "taken_over";
 }
 
@@ -147,12 +145,6 @@ export const changesHost = (change: PlannedChange): boolean => hostChanges.has(c
 
 const leavesHostAlone = (decision: PlannedChange["decision"]): boolean =>
   isIdle(decision) || decision.onboarding?.outcome === "required";
-
-/** The provider changes `revision` whenever an update touches the host, so any other update affects only the state. */
-function changesRevision({ before, after }: PlannedChange): boolean {
-  const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));
-  return old === undefined || now === undefined || !valuesEqual(old, now);
-}
 
 /**
  * Checks whether a resource type manages something that can be read back from a host, such as a file, as opposed to

@@ -5,6 +5,7 @@ import { getRootName } from "../../revision/edits-and-drift.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import type { Path } from "../../values/path.ts";
 import type { PlannedChange } from "../plan.ts";
+import { listUserReasons } from "../user-reasons.ts";
 
 const restorableReasons: readonly Reason["kind"][] = ["create", "drift", "gone", "last_apply_failed"];
 
@@ -20,7 +21,7 @@ const getRerunCause = ({ type, before, after }: PlannedChange): string | undefin
 
 /** Returns the reasons of a change for display. Drift with a known cause becomes a reason of its own. */
 export const explainReasons = (change: PlannedChange): readonly Reason[] =>
-  change.decision.reasons.flatMap((reason): readonly Reason[] => {
+  listUserReasons(change).flatMap((reason): readonly Reason[] => {
     const { kind, paths = [], rebuilt } = reason;
     if (change.decision.isRestored && restorableReasons.includes(kind) && !rebuilt)
       return [{ ...reason, restored: true }];

@@ -138,12 +138,13 @@ export const hasWriteOnlySecret = ({ before, after }: DiffedChange): boolean =>
   hasWriteOnlyContent(before) || hasWriteOnlyContent(after);
 
 /** Returns the sensitive values of a step. The flag `secret_intact` stands for write-only content. */
-export function listSecrets({ before, after }: DiffedChange): readonly Value[] {
+export function listSecrets({ type, before, after }: DiffedChange): readonly Value[] {
+  const schema = providerSchema.resources.get(type);
   const secrets: Value[] = [];
   for (const object of [before, after])
     getFields(object)?.forEach((value, name) => {
       if (value.data === null) return;
-      if (name === secretContentFlag || (isContentAttribute(name) && containsAnyMark(value)))
+      if (name === secretContentFlag || (isContentAttribute(schema, name) && containsAnyMark(value)))
         secrets.push(value);
     });
   return secrets;

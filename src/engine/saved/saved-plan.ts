@@ -29,6 +29,8 @@ export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
   readonly replace: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether `-drift-only` has created the plan. */
+  readonly repairsOnly?: boolean | undefined;
 }
 
 export interface SavedPlan {

@@ -11,6 +11,7 @@ import type { SettingDeclarations } from "./typed-settings.ts";
 /** The setting that turns the resource of a handler into an action of a `maintenance` block (rule C16). */
 const maintenanceSetting = stringMap({
   optional: true,
+  internal: { from: "place", describeEdit: () => 'its "maintenance" block' },
   hostEffect: false,
   description:
     "The `phase` (`before` or `after`), `name` and `host` of an action in a `maintenance` block. A `before` action runs when its instance is destroyed instead of when it is created.",

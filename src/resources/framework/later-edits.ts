@@ -17,7 +17,7 @@ import type { PlanDetail } from "./plan-display.ts";
 /** The `later_edits` setting. A kind that declares it must also set `PathTraits.delivers` and define `delivery`. */
 export const laterEdits = stringList({
   optional: true,
-  internal: true,
+  internal: { from: "other_steps" },
   hostEffect: false,
   description:
     'The later steps that edit a file that this step delivers, each encoded as JSON. This step applies their edits again whenever it writes the file, and does not report them as drift. The element `{"secret":true}` states that another step writes a secret into the file. Conn3x sets this value automatically.',

@@ -20,7 +20,7 @@ import { Unknown } from "../../values/value-representation.ts";
 /** The setting of the kinds that run a user's code, which may be a migration (rule C24). */
 export const migrationScope = ofType(objectOf({ circuits: listOf(stringType), all_hosts: boolType }), {
   optional: true,
-  internal: true,
+  internal: { from: "place" },
   hostEffect: false,
   description:
     "The handlers that keep their new files after this code has run: those of `circuits`, on this host or on `all_hosts`. Without it, all handlers on this host do. Conn3x sets it when it compiles a circuit.",
@@ -66,13 +66,14 @@ export function buildHostResourceSchema(
       }),
       live_when: bool({
         optional: true,
+        internal: { from: "place", isWritable: true },
         hostEffect: false,
         description:
           "Whether `when` uses the result of a read, such as `stat`. Conn3x sets it when it compiles a circuit.",
       }),
       disable_in_place: bool({
         optional: true,
-        internal: true,
+        internal: { from: "place" },
         hostEffect: false,
         description:
           "Whether OpenTofu and Terraform must update the instance when `when` becomes false, instead of replacing it. Conn3x sets it if a `lifecycle` block would affect that replacement. In a handler, it is set while the module is disabled, so that its disabled steps do not run the handler.",
@@ -91,38 +92,46 @@ export function buildHostResourceSchema(
       }),
       delegated: bool({
         optional: true,
+        internal: { from: "place", describeEdit: () => 'its "run_on" argument' },
         hostEffect: false,
         description:
           "Whether the step has `run_on`, so that it may act on another host than its own. Conn3x sets it when it compiles a circuit.",
       }),
       removal_scopes: stringList({
         optional: true,
+        internal: {
+          from: "place",
+          describeEdit: (before, after) =>
+            before === null || after === null ? 'the "on_remove" argument of its module' : undefined,
+        },
         hostEffect: false,
         description:
           "The steps for which this instance shows that they are still configured, starting with its own step. Conn3x sets it when it compiles a module with `on_remove`.",
       }),
       step_address: string({
         optional: true,
+        internal: { from: "place" },
         hostEffect: false,
         description:
           "The circuit, module calls, name and keys of the step, with which a plan of OpenTofu or Terraform recognises a repeated run. Conn3x sets it when it compiles a `run_once` step, a loop or a module.",
       }),
       restored_by: stringList({
         optional: true,
+        internal: { from: "place" },
         hostEffect: false,
         description:
           "The `restore_name` of each handler that the step notifies and that restores files. The step then saves the files that it changes. An empty list means that it notifies a handler with `restore_on_failure = true`, but runs on another host or as another user. A name that ends in `:network` applies only to files of the network and the firewall. Conn3x sets it when it compiles a circuit.",
       }),
       [sensitiveValuesName]: ofType(mapOf(listOf(stringType)), {
         optional: true,
-        internal: true,
+        internal: { from: "place" },
         hostEffect: false,
         description:
           "The sensitive parts of each setting as JSON, because OpenTofu and Terraform do not report them to a provider. It is write-only. Conn3x sets it when it compiles a circuit.",
       }),
       [executionName]: ofType(mapOf(stringType), {
         optional: true,
-        internal: true,
+        internal: { from: "place" },
         hostEffect: false,
         description:
           "The step's `retries`, `ignore_errors` and `sequential`. It is write-only. Conn3x sets it when it compiles a circuit.",

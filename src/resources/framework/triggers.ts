@@ -26,6 +26,7 @@ export const actionTriggers = dynamic({
 /** The schema of the setting that distinguishes a handler's own `when` from the absence of notifying steps. */
 export const suppressedSetting = bool({
   optional: true,
+  internal: { from: "place", describeEdit: () => 'its "when" condition' },
   hostEffect: false,
   description:
     "Whether the handler's own `when` condition is false. The action then does not even run for the removal of its last notifying step.",

@@ -41,6 +41,7 @@ const restoreSettings = {
   }),
   restore_name: string({
     optional: true,
+    internal: { from: "place" },
     hostEffect: false,
     description:
       "The name that the notifying steps list in `restored_by`. It must be unique on the host, and no file is restored without it. Conn3x sets it when it compiles a circuit.",

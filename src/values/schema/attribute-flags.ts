@@ -8,7 +8,7 @@ import { memoize } from "../memoize.ts";
 import { isElements } from "../nested-values.ts";
 import { nullValue, objectValue, type Value } from "../value.ts";
 import type { PathRole } from "./path-role.ts";
-import { type AttributeSchema, type BlockSchema, isConfigurable } from "./schema.ts";
+import { type AttributeSchema, type BlockSchema, type GeneratedSetting, isConfigurable } from "./schema.ts";
 
 /** Returns the names of the settings that `drift.ignore` may list, in schema order. */
 export const ignorableSettings = (schema: BlockSchema): readonly string[] =>
@@ -26,6 +26,25 @@ export function explainIgnoreRestriction(schema: BlockSchema, name: string): str
   if (!attribute.observed) return "is not read from the host, so it has no drift to ignore.";
   return undefined;
 }
+
+/** Returns the declaration of a setting that the compiler fills in, or undefined for any other attribute. */
+export const getGeneratedSetting = (attribute: AttributeSchema | undefined): GeneratedSetting | undefined =>
+  typeof attribute?.internal === "object" ? attribute.internal : undefined;
+
+/** Checks whether the compiler derives a setting from the place of its step or handler, so that it describes no work. */
+export const isDerivedFromPlace = (attribute: AttributeSchema | undefined): boolean =>
+  getGeneratedSetting(attribute)?.from === "place";
+
+/** Returns the attributes that users see, in schema order. */
+export const listPublicAttributes = memoize(({ attributes }: BlockSchema) =>
+  Object.entries(attributes).filter(([, { internal }]) => !internal),
+);
+
+/** Returns the names of the attributes and blocks that a message may suggest. */
+export const listPublicNames = (schema: BlockSchema): readonly string[] => [
+  ...listPublicAttributes(schema).map(([name]) => name),
+  ...Object.keys(schema.blocks),
+];
 
 /** A setting whose value is written to the host, but is never stored in the state. */
 export interface WriteOnlySetting {

@@ -86,8 +86,13 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * one, and the setting never drifts (rule D7). Use null for a state, and false for a switch.
    */
   readonly inImage?: false | null;
-  /** Whether Conn3x maintains the value for its own use, so that plans do not show it. */
-  readonly internal?: boolean;
+  /**
+   * Whether the attribute serves Conn3x itself. Plans, suggestions and the reference for circuits omit it. An object also
+   * declares that the compiler fills in the setting.
+   */
+  readonly internal?: boolean | GeneratedSetting;
+  /** Whether an upgrade adds this public setting to the steps of ready-made modules, so that its first value is no edit. */
+  readonly addedByUpgrade?: true;
   /**
    * The settings from which a computed attribute is derived, as a checksum is derived from the content. If drift is
    * ignored for any of them, it is also ignored for this attribute. Sensitivity is inherited in the same way.
@@ -236,6 +241,22 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * installed version 1.0, and a UID matches the corresponding user name.
    */
   readonly fits?: (value: P, exact: string) => boolean;
+}
+
+/**
+ * Describes a setting that the compiler fills in. An upgrade of Conn3x may change its value, so a change that only
+ * affects the state does not count as an edit of the configuration (rule D8).
+ */
+export interface GeneratedSetting {
+  /** Whether the value follows from the step's own place in the configuration, or repeats the settings of other steps. */
+  readonly from: "place" | "other_steps";
+  /** Whether a circuit may also set the value. */
+  readonly isWritable?: true;
+  /**
+   * Names the part of the configuration that the user must have edited to cause a change, such as `its "run_on" argument`.
+   * The result is undefined if the change needs no such edit. A value is null if the setting is omitted.
+   */
+  readonly describeEdit?: (before: Plain, after: Plain) => string | undefined;
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import {
   listFrozenReleases,
   listPlannedChanges,
@@ -62,6 +62,23 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
 
   const plan = async (...args: readonly string[]) =>
     listPlannedChanges(await run(0, "plan", "-json", ...args));
+
+  test("-drift-only repairs drift, although the upgrade updates the state", async () => {
+    // This copy keeps the second circuit, so that the commands of the first one gain a migration scope.
+    const copy = unpackRelease(release, readFileSync(join(directory, "ssh_config"), "utf8"));
+    onTestFinished(() => rmSync(copy, { recursive: true }));
+    await must("chmod 644 /etc/motd");
+    const pending = [
+      "conn3x_command_action.web__queue",
+      "conn3x_command_action.web__shop",
+      "conn3x_file.web__shop",
+    ];
+    const selection = ["-limit=web1", ...pending.map((address) => `-exclude=${address}`)];
+    const { status, output } = await conn3x(copy, "apply", "-drift-only", "-auto-approve", ...selection);
+    expect(status, output).toBe(0);
+    expect(output).toContain("in the state only");
+    expect(await must("stat -c %a /etc/motd")).toBe("640\n");
+  });
 
   test("the embedded engine plans only the two pending handlers", async () => {
     expect(await plan()).toEqual(pendingChanges);

@@ -13,9 +13,11 @@ import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { detectDrift } from "../../../src/engine/embedded/detect-drift.ts";
+import { startDriftOnlyRun } from "../../../src/engine/embedded/drift-only.ts";
 import { startRun } from "../../../src/engine/embedded/run.ts";
 import { type Plan, type RunAwaitingApply, revealPrivateFiles } from "../../../src/engine/index.ts";
 import { ApplyEventRecorder } from "../../../src/engine/json/index.ts";
+import type { RunOptions } from "../../../src/engine/run-options.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
@@ -75,6 +77,20 @@ export function createLocalCircuit(
       renderPlan(await plan(steps, mode), { ...plainStyle, format: "circuits" }).replaceAll(root, "ROOT"),
     diagnostics: (steps: string) => withRun(steps, "normal", ({ diagnostics }) => diagnostics),
     drift: async (steps: string) => requirePlan(await detectDrift(options(steps))),
+    /** Applies with `-drift-only`. Returns the plan and the warning about the hosts that need a review, if there is one. */
+    async repair(steps: string, selection: Partial<RunOptions> = {}) {
+      const run = await startDriftOnlyRun(
+        { ...options(steps), mode: "normal", refresh: true, lockTimeout: 0, parallelism: 4, ...selection },
+        (attempt) => startRun({ ...attempt, provider: wrap(createProvider({ sessions })) }),
+      );
+      try {
+        const planned = requirePlan(run);
+        const review = run.diagnostics.find(({ code }) => code === "hosts-need-review")?.detail;
+        return { plan: planned, review, outcome: await run.apply() };
+      } finally {
+        await run.close();
+      }
+    },
     /** Returns the plan that `-show-private` or `-show-sensitive` displays. */
     async reveal(steps: string, hidden: Plan, showsSensitive = false) {
       const project = options(steps);

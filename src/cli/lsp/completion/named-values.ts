@@ -3,7 +3,6 @@ import { literalKey } from "../../../compiler/index.ts";
 import { type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { kinds } from "../../../resources/index.ts";
 import { dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
-import { compilerSettings } from "../../reference/resource-type-page.ts";
 import type { Document } from "../document.ts";
 import { findCalledDirectory, listBlocks } from "../navigation/declarations.ts";
 import { isTestFile } from "../navigation/search.ts";
@@ -83,8 +82,7 @@ function describeStep(block: Block, role: KindRole = "step"): Entry {
   const kind = findKind(role, block);
   // A template has the attributes of the file that it compiles to.
   const schema = kind && kinds.get(kind.type)?.schema;
-  const listMembers = () =>
-    (schema ? listAttributes(schema) : []).filter(({ name }) => !compilerSettings.includes(name));
+  const listMembers = () => (schema ? listAttributes(schema) : []).filter(({ name }) => name !== "when");
   return {
     ...(role === "step" ? describeInstances(block, listMembers) : { name: getName(block), role: "value" }),
     notes: kind ? [`${kind.name} ${block.type}`] : [],

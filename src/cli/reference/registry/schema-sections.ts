@@ -1,10 +1,8 @@
 /** @module Renders a schema in the format of `tfplugindocs`, which readers know from other providers. */
-import { sshBlock } from "../../../host/login/index.ts";
-import { isServerArgument } from "../../../values/schema/attribute-flags.ts";
+import { getGeneratedSetting, isServerArgument } from "../../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Type } from "../../../values/type.ts";
 import { code } from "../markdown.ts";
-import { compilerSettings } from "../resource-type-page.ts";
 
 const groups = ["Required", "Optional", "Read-Only", "Set by the Compiler"] as const;
 
@@ -66,12 +64,8 @@ function getGroup(name: string, attribute: AttributeSchema): (typeof groups)[num
   return isSetByCompiler(name, attribute) ? "Set by the Compiler" : "Optional";
 }
 
-/** The compiler also sets `when`, but that argument is just as useful in a handwritten resource. */
 const isSetByCompiler = (name: string, attribute: AttributeSchema): boolean =>
-  (compilerSettings.includes(name) && name !== "when") ||
-  isServerArgument(name) ||
-  /^(circuit_.+|maintenance|maintenance_actions)$/.test(name) ||
-  attribute === sshBlock.attributes.login;
+  getGeneratedSetting(attribute) !== undefined || /^(circuit_.+|maintenance_actions)$/.test(name);
 
 function describeAttribute(name: string, attribute: AttributeSchema): string {
   const traits = [

@@ -75,7 +75,7 @@ function toListDrift({ before, after }: PlannedChange, one: PropertyChange): Pro
   return { path, before: expected, after: found };
 }
 
-/** Filters out changes that are derived from another change, such as the hash of changed content. */
+/** Filters out internal attributes, and changes that are derived from another change, such as the hash of changed content. */
 function omitDerivedChanges(
   attributes: AttributeSchemasByName,
   changes: readonly PropertyChange[],
@@ -83,6 +83,7 @@ function omitDerivedChanges(
   const names = new Set(changes.map(({ path }) => getRootName(path)));
   return changes.filter(({ path, before, after }) => {
     const attribute = attributes[getRootName(path)];
+    if (attribute?.internal) return false;
     const isScalar = path.length === 1 && typeof (after ?? before)?.data !== "object";
     if (attribute === undefined || isConfigurable(attribute) || !isScalar) return true;
     return !attribute.follows?.some((name) => names.has(name));

@@ -11,7 +11,6 @@ import { kinds } from "../../../resources/index.ts";
 import { revokesInPlace } from "../../../revision/decide-removal.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
-import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { decideHandlerRun } from "../../../revision/handlers/decide-handler-run.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { getRevocation, type Reason } from "../../../revision/plan-decision.ts";
@@ -261,8 +260,8 @@ const describeRemovedSteps = (steps: readonly string[]): string =>
   `${formatNameList(steps)} ${steps.length === 1 ? "was" : "were"} removed`;
 
 /**
- * Returns the reasons for a change as the plan should show them. Internal settings and derived attributes, such as a
- * content hash, are filtered out.
+ * Returns the reasons for a change as the plan should show them. Derived attributes, such as a content hash, are
+ * filtered out.
  */
 function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
   const reasons = explainReasons(change);
@@ -275,17 +274,9 @@ function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
     const attribute = attributes[first.attribute];
     return attribute === undefined || attribute.required === true || attribute.optional === true;
   };
-  const isHidden = ([first]: Path): boolean =>
-    first !== undefined &&
-    "attribute" in first &&
-    (attributes[first.attribute]?.internal === true || generatedSettings.includes(first.attribute));
   return reasons.flatMap((reason) => {
     const { paths = [] } = reason;
-    // Hide a change reason that refers only to internal settings. If it is the only reason, show it without the setting
-    // names.
-    if (paths.length > 0 && paths.every(isHidden))
-      return reasons.length > 1 ? [] : [{ ...reason, paths: [] }];
-    const written = paths.filter((path) => isWritten(path) && !isHidden(path));
+    const written = paths.filter(isWritten);
     if (reason.kind === "drift") {
       // Leave a drifted attribute out of the one-line reason if the plan describes its drift in detail on the following
       // lines.

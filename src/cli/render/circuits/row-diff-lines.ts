@@ -12,7 +12,6 @@ import type { PlanDetail } from "../../../resources/framework/plan-display.ts";
 import { kinds } from "../../../resources/index.ts";
 import { isContentPlaceholder } from "../../../revision/content-placeholder.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
-import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { getPath, rebuild } from "../../../values/nested-values.ts";
@@ -48,14 +47,7 @@ import { isWithheldByImport, renderUnstoredDifferences } from "./write-only-and-
  * The meta-arguments and bookkeeping attributes that are left out of diffs, because they do not describe anything on
  * the host.
  */
-const metaSettings: ReadonlySet<string> = new Set([
-  ...generatedSettings,
-  "credentials",
-  "ssh",
-  "id",
-  "drift",
-  "triggers",
-]);
+const metaSettings: ReadonlySet<string> = new Set(["credentials", "ssh", "id", "drift", "triggers"]);
 
 /**
  * Returns the diff or content preview that the plan prints under a changed step.

@@ -19,6 +19,7 @@ import { CompactEntries, getLayout } from "../../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
+import { listPublicAttributes } from "../../../values/schema/attribute-flags.ts";
 import {
   type AttributeSchema,
   absentBlock,
@@ -308,8 +309,8 @@ function cacheReader(read: AttributeEvaluator): AttributeEvaluator {
 }
 
 function unexpectedAttribute({ name, nameRange }: Attribute, schema: BlockSchema): Diagnostic {
-  const settings = Object.keys(schema.attributes).filter((other) =>
-    isConfigurable(schema.attributes[other]!),
+  const settings = listPublicAttributes(schema).flatMap(([other, attribute]) =>
+    isConfigurable(attribute) ? [other] : [],
   );
   const detail = Object.hasOwn(schema.blocks, name)
     ? `"${name}" is a block, not an argument. Write ${name} { … } without an equals sign.`

@@ -16,6 +16,7 @@ import {
   type HclBody,
 } from "../../../lang/hcl/syntax-tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
+import { listPublicNames } from "../../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { literalPath } from "../names/traversal.ts";
 import { type ReplaceTrigger, readTriggers } from "./replace-triggers.ts";
@@ -162,7 +163,7 @@ function checkSchemaPath(schema: BlockSchema, path: Path): string | undefined {
   const { attribute: name } = first;
   if (Object.hasOwn(schema.attributes, name)) return undefined;
   if (!Object.hasOwn(schema.blocks, name)) {
-    const near = findClosestName(name, [...Object.keys(schema.attributes), ...Object.keys(schema.blocks)]);
+    const near = findClosestName(name, listPublicNames(schema));
     return `The argument "${name}" does not exist.${near === undefined ? "" : ` ${suggestText(near)}`}`;
   }
   const block = schema.blocks[name]!;

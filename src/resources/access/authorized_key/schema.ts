@@ -96,6 +96,7 @@ export const authorizedKeySettings = {
   }),
   ignore_removal_errors: bool({
     optional: true,
+    internal: true,
     hostEffect: false,
     description:
       "Whether removing the step succeeds with a warning if the keys cannot be removed from the user's home directory. Set it if the account is deleted together with the step, so that the user cannot prevent the deletion. It has no effect with `path`, for root or for the login user. Defaults to `false`.",

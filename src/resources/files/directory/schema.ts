@@ -58,7 +58,7 @@ export const directorySettings = {
   }),
   managed: stringList({
     optional: true,
-    internal: true,
+    internal: { from: "other_steps" },
     hostEffect: false,
     description:
       "The absolute paths that other steps manage on the host, which `purge` and `recurse` skip. A path ends with a slash if the other step sets `recurse`, and with `/**` if the other step manages the directory's contents. It ends with `/./edited` if the other step only edits the file, which `recurse` then includes. The entry `PATH/./->TARGET` names a symbolic link and its target. An empty target stands for the current one. Conn3x sets this value automatically.",

@@ -73,6 +73,7 @@ export const fileSettings = {
   mode: fileMode("0644"),
   default_mode: string({
     optional: true,
+    addedByUpgrade: true,
     hostEffect: false,
     description:
       "The permissions of the file as long as it has no secret. A module sets this instead of `mode`, which would publish a sensitive value of its caller. With a secret, the file becomes private if `private_group` is set, and the plan fails otherwise.",
@@ -82,6 +83,7 @@ export const fileSettings = {
   group,
   private_group: string({
     optional: true,
+    addedByUpgrade: true,
     hostEffect: false,
     description:
       "The group of a file with `default_mode` if it has a secret. Other users then lose their permissions. A file that is already world-readable becomes private with the next change of its content.",

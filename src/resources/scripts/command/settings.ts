@@ -200,6 +200,10 @@ export function writeOnlyStdin(
 /** The lock of a step whose scripts may change anything on the host. The core takes it (rule X15). */
 export const loopLock = string({
   optional: true,
+  internal: {
+    from: "place",
+    describeEdit: (_, after) => (after === null ? 'its "sequential" argument' : undefined),
+  },
   hostEffect: false,
   description:
     "The name of a lock. Instances with the same name are applied and removed one at a time on each machine, except with the `local` transport. Conn3x sets it to the name of the step when it compiles a loop, a module or a step with `run_on`.",

@@ -171,7 +171,7 @@ export const packageSettings = {
   }),
   removed_earlier: stringList({
     optional: true,
-    internal: true,
+    internal: { from: "other_steps" },
     hostEffect: false,
     permissionOnly: true,
     description:
@@ -181,6 +181,7 @@ export const packageSettings = {
   }),
   removed_later: stringList({
     optional: true,
+    internal: { from: "other_steps" },
     hostEffect: false,
     permissionOnly: true,
     description:

@@ -20,7 +20,7 @@ export const packageUpgradeSettings = {
   }),
   pinned_by_steps: stringList({
     optional: true,
-    internal: true,
+    internal: { from: "other_steps" },
     description:
       "The names of the packages for which a `package` step of the same circuit sets `version` or `hold`. They are treated like `exclude`. Conn3x sets this value automatically when it compiles the circuit.",
     equivalent: isSameSet,
