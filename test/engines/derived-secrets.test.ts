@@ -3,9 +3,11 @@
  * or guessed offline. These tests run the same commands with two secrets and compare the output, which finds copies,
  * digests and sizes alike.
  */
+
 import { appendFileSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test, vi } from "vitest";
+import { copyIds } from "../support/copy-ids.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { type Engine, findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
@@ -90,7 +92,8 @@ function normalize({ directory }: Workspace, { status, stdout, stderr }: RunResu
   expect(status, stdout + stderr).toBe(0);
   return (stdout + stderr)
     .replaceAll(directory, "")
-    .replace(/after \d+s|(?<=revision.*)"[0-9a-f]{16}"|\d{8}T\d{6}Z-\w{6}/g, "")
+    .replace(/after \d+s|(?<=revision.*)"[0-9a-f]{16}"/g, "")
+    .replace(copyIds, "")
     .split("\n")
     .filter((line) => !line.includes(": Still "))
     .sort();

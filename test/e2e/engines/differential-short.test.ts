@@ -2,11 +2,13 @@
  * Runs short scenarios with every installed engine on the same hosts. The output, the hosts and the state must be
  * identical. `differential.test.ts` runs the long scenario.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
+import { copyIds } from "../../support/copy-ids.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { maskRevisions, readComparableState } from "./comparable-state.ts";
@@ -104,7 +106,7 @@ ${steps}}
  */
 const normalizeOutput = (output: string): readonly string[] =>
   maskRevisions(output)
-    .replace(/\d{8}T\d{6}Z-\w{6}/g, "COPY")
+    .replace(copyIds, "COPY")
     .trim()
     .replace(
       /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on [^:\n]+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not applied: .*))$/gm,

@@ -2,6 +2,7 @@
  * @module Runs a configuration twice through the built CLI: in one process on three lab hosts, and with one shard per
  * host on three identical hosts. The single process is the oracle for the output, the hosts and the state.
  */
+
 import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -12,6 +13,7 @@ import { gunzipSync } from "node:zlib";
 import { beforeAll, expect, onTestFinished } from "vitest";
 import { isBarrier } from "../../../src/compiler/index.ts";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
+import { copyIds } from "../../support/copy-ids.ts";
 import { labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { builtProgram, reusedProgram } from "../../support/program.ts";
@@ -199,7 +201,7 @@ function normalize({ hosts, directory, schema }: Twin, text: string): string {
       .replaceAll(hosts[name].hostKey, `${name}.key`);
   return result
     .replace(/\d{4}-\d\d-\d\d[T ][\d:.]+Z?/g, "TIME")
-    .replace(/\d{8}T\d{6}Z-\w{6}/g, "COPY")
+    .replace(copyIds, "COPY")
     .replace(/\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|\b([\da-f]{12}|[\da-f]{16}|[\da-f]{32})\b/g, "ID")
     .replace(/\b(\d+ ?m(in)? ?)?[\d.]+ ?m?s\b/g, "DURATION")
     .replace(/scrypt:[^"]+/g, "SALTED")

@@ -1,8 +1,10 @@
 /** Tests that a plan shows which existing content is overwritten when an object is adopted. */
+
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { withAdoptionWarnings } from "../../../provider/adapters/adoption-warnings.ts";
 import { reasonData } from "../../../src/engine/json/action-names.ts";
+import { copyIds } from "../../support/copy-ids.ts";
 import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 
@@ -176,7 +178,7 @@ test("reports an adoption in JSON and in the apply summary", async () => {
     reason: "taken_over",
     found: "different",
   });
-  expect((await circuit.apply(file())).text.replace(/\d{8}T\d{6}Z-\w{6}/, "ID")).toBe(`
+  expect((await circuit.apply(file())).text.replace(copyIds, "ID")).toBe(`
 Copies of replaced content:
   h1  ID  ${circuit.path("there")}
 To get one back, run "conn3x copies ID -out DIR".
