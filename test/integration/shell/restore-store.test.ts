@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import * as store from "../../../src/host/shell/restore/restore-store.ts";
 import { lines, raw, type Script } from "../../../src/host/shell/script.ts";
-import { slowReadFunction } from "../../../src/host/shell/slow-command-signal.ts";
+import { slowCommandFunction } from "../../../src/host/shell/slow-command-signal.ts";
 
 const isInstalled = (name: string) => spawnSync("sh", ["-c", `command -v ${name}`]).status === 0;
 const isRoot = process.getuid!() === 0;
@@ -109,7 +109,7 @@ describe.each(["dash", "bash", "busybox"].filter(isInstalled))("with %s", (shell
 
   test("reports its progress after each directory, so that a large tree does not time out", () => {
     const names = ["a/1", "a/2", "b/1", "c/1"];
-    const withSignal = (body: Script) => lines([raw(`${slowReadFunction}() { echo progress; }`), body]);
+    const withSignal = (body: Script) => lines([raw(`${slowCommandFunction}() { echo progress; }`), body]);
     const countSignals = (body: Script) => run(withSignal(body)).filter((line) => line === "progress").length;
     for (const name of names) write(name, "old");
     expect(countSignals(save(names))).toBe(3);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { slowReadFunction } from "../../../src/host/shell/slow-command-signal.ts";
+import { slowCommandFunction } from "../../../src/host/shell/slow-command-signal.ts";
 import { withDefaults } from "../../../src/resources/framework/hook-requests.ts";
 import type { StepKind } from "../../../src/resources/framework/kind.ts";
 import { buildPathsScript, parsePaths } from "../../../src/resources/framework/paths/path-facts.ts";
@@ -61,7 +61,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       truncateSync(file, size);
       const runQuery = (defined: string) =>
         spawnSync(program!, args, { input: `${defined}\n${buildPathsScript([[file, false]], hash).text}\n` });
-      const { stdout, stderr } = runQuery(`exec 9>&2; ${slowReadFunction}() { echo slow >&9; }`);
+      const { stdout, stderr } = runQuery(`exec 9>&2; ${slowCommandFunction}() { echo slow >&9; }`);
       expect(stderr.toString()).toBe("slow\n".repeat(times));
       const [found] = parsePaths(stdout, [[file, false]], hash);
       expect(found).toMatchObject({ state: "present", facts: { size } });

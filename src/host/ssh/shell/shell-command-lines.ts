@@ -5,7 +5,7 @@
  */
 
 import { quote } from "../../shell/script.ts";
-import { slowReadFunction } from "../../shell/slow-command-signal.ts";
+import { slowCommandFunction } from "../../shell/slow-command-signal.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { markVariable } from "./command-marker.ts";
 import { exportTrustedAccounts } from "./export-trusted-accounts.ts";
@@ -67,7 +67,7 @@ export function isPlainUser(name: string): boolean {
  */
 export function prologue(token: string, environment: ShellEnvironmentSetup, login: SshLoginSettings): string {
   const path = `PATH=\${PATH:-/usr/local/bin:/usr/bin:/bin}:${sbin}; export PATH`;
-  const slow = `${slowReadFunction}() { echo ${token}${slowLabel}; }`;
+  const slow = `${slowCommandFunction}() { echo ${token}${slowLabel}; }`;
   const facts = `${unsetInterferingVariables}; LC_ALL=C; export LC_ALL; umask 022; cd /; ${slow}`;
   const settings = environment === "facts" ? `${path}; ${facts}` : path;
   // With SYSTEMD_OFFLINE, systemctl edits unit links itself and ignores all other commands (systemd's ENVIRONMENT.md).
