@@ -193,7 +193,7 @@ async function checkOnHost(
   if (inspected === undefined) {
     if (isConfirmed) return nothingToReport;
     const text = `This step can change ${change.subject}, and the plan cannot determine the result.`;
-    return { diagnostics: [accessWarning({ type: "unverified", text }, change, isHeld)] };
+    return { diagnostics: [accessWarning({ type: "unverified", text }, change, { isHeld })] };
   }
   const all = listFindings(change, inspected);
   const closed = isNetwork ? all.find(({ type }) => type === "lockout") : undefined;
@@ -218,7 +218,7 @@ async function checkOnHost(
   // One lockout usually causes others, such as the loss of sudo for a user who no longer exists.
   const lockout = findings.find(({ type }) => type === "lockout");
   const shown = lockout === undefined ? findings : [lockout];
-  const diagnostics = shown.map((one) => accessWarning(one, change, isHeld));
+  const diagnostics = shown.map((one) => accessWarning(one, change, { isHeld }));
   if (!needsSshdRestart(inspected)) return { diagnostics };
   return { diagnostics, besides: { text: ["restarts sshd to test a new login"], removes: [] } };
 }

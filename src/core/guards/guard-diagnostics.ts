@@ -22,12 +22,12 @@ export function invalidContentError({ text, output = [] }: GuardFinding): Diagno
 /**
  * Returns the plan's warning for a finding of the type `lockout` or `unverified`.
  *
- * @param isHeld whether the host rolls the change back if a step of the run loads it (rule C27)
+ * @param options `isHeld` states whether the host rolls the change back if a step of the run loads it (rule C27)
  */
 export function accessWarning(
   { type, text }: GuardFinding,
   { affectsLogin }: Pick<GuardedChange, "affectsLogin">,
-  isHeld = false,
+  { isHeld = false }: { readonly isHeld?: boolean } = {},
 ): Diagnostic {
   const detail = `${text} ${describeProtection(affectsLogin, isHeld)}`;
   return type === "lockout"
