@@ -36,7 +36,8 @@ export async function withSessions<T>(
   callback: (open: CommandSshSessions) => Promise<T>,
 ): Promise<T> {
   const sessions = createSessionPool({ ...createWarningHandler(report), ...pool });
-  const provider = createProvider({ sessions, keepsUnmasked: terminal.showsSensitive === true });
+  const unmasking = terminal.showsSensitive ? "requested" : "available";
+  const provider = createProvider({ sessions, unmasking });
   const forceStop = new AbortController();
   const interrupts = listenForInterrupts(terminal, async () => {
     forceStop.abort();
@@ -56,6 +57,7 @@ export async function withSessions<T>(
     return await callback({
       sessions,
       provider,
+      unmasking,
       interrupts,
       runId: sessions.attribution.id,
       signal,

@@ -50,7 +50,7 @@ import { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { maskRequest } from "./hosts/mask-request.ts";
-import { createSecretMasker } from "./hosts/secret-masker.ts";
+import { createSecretMasker, type Unmasking } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
 import { finishHolds, recordFailure } from "./network/finish-holds.ts";
@@ -119,8 +119,8 @@ export interface ProviderOptions {
   readonly engine?: ProviderContext["engine"];
   /** Returns whether an external engine that plans without a refresh is applying. By default, it returns `no`. */
   readonly getApplyPhase?: () => ApplyPhase;
-  /** Whether masked diagnostics keep their original detail for `-show-sensitive`. Defaults to false. */
-  readonly keepsUnmasked?: boolean;
+  /** Defaults to `available` with the embedded engine, and to `unsupported` otherwise. */
+  readonly unmasking?: Unmasking;
 }
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
@@ -131,7 +131,7 @@ export function createProvider({
   problems = [],
   engine = "embedded",
   getApplyPhase,
-  keepsUnmasked = false,
+  unmasking = engine === "embedded" ? "available" : "unsupported",
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -171,7 +171,7 @@ export function createProvider({
   };
   const storedGroups = new StoredGroups();
   const upgradeState = createStateUpgrader();
-  const secrets = createSecretMasker(sessions, engine !== "embedded", keepsUnmasked);
+  const secrets = createSecretMasker(sessions, engine !== "embedded", unmasking);
   const validate = (schema: BlockSchema, config: Value, diagnostics: readonly Diagnostic[]) =>
     maskRequest(secrets, schema, [[config]]).response({ diagnostics }).diagnostics;
   /**

@@ -6,8 +6,10 @@
  */
 import { memoize } from "../values/memoize.ts";
 import { isUnusedWord, listRegisteredSecrets } from "../values/secrets/secret-registry.ts";
+import { findCredentials } from "./find-credentials.ts";
 import { findFragments, findQuotes, findRandomWords } from "./find-quotes.ts";
 import type { Redactor } from "./redactor.ts";
+import { omissionPrefix, secretPlaceholder } from "./result-masker.ts";
 import { createStringMasker, defaultMinMaskLength, maskSpans, type TextSpan } from "./string-masker.ts";
 
 /** The text that replaces a secret in a diagnostic. */
@@ -34,17 +36,21 @@ const getQuotes = memoize((_registry: readonly string[]) => new Map<string, Read
 
 /**
  * Marks the lines of a text as the output of a program, and returns the text. A message must keep them on their own lines.
- * @param maskLine masks the secrets that only the caller knows
+ * @param maskLine masks the secrets that only the caller knows, in the same way as in a stored result
  */
 export function markOutput(output: string, maskLine?: LineMask): string {
   const marked = getMarkedLines(listRegisteredSecrets());
   for (const line of output.split("\n").map((one) => one.trim())) {
     if (line === "") continue;
     const shown = marked.get(line) ?? line;
-    marked.set(line, maskLine?.(shown) ?? shown);
+    marked.set(line, maskLine ? toMessageMasks(maskLine(shown)) : shown);
   }
   return output;
 }
+
+/** Replaces the masks of a stored result with those of a message. */
+const toMessageMasks = (line: string): string =>
+  line.startsWith(omissionPrefix) ? hiddenLines : line.replaceAll(secretPlaceholder, mask);
 
 /**
  * Records further secrets for the output in a message, such as the content of the file that was validated.
@@ -99,16 +105,19 @@ function maskLines(
   const marked = getMarkedLines(listRegisteredSecrets());
   const quotes = getQuotes(listRegisteredSecrets());
   const recorded = lines.flatMap((line) => [...(quotes.get(line) ?? [])]);
-  if (secrets.texts.length + recorded.length + listRegisteredSecrets().length === 0)
-    return new Map(lines.map((line) => [line, marked.get(line)!]));
-  const parts = lines.map((line) => (mayHideSecret(line, secrets) ? hiddenLines : marked.get(line)!));
+  const hasSecrets = secrets.texts.length + recorded.length + listRegisteredSecrets().length > 0;
+  const parts = lines.map((line) =>
+    hasSecrets && mayHideSecret(line, secrets) ? hiddenLines : marked.get(line)!,
+  );
   // The lines are searched together, because a program may wrap a secret.
   const output = parts.join("\n");
   const quoted = createStringMasker(mask, 1);
   recorded.forEach(quoted.add);
+  const passwords = listRegisteredSecrets().filter(isPasswordLike);
   const spans = [
     ...redactor.find(output),
-    ...findFragments(output, listRegisteredSecrets().filter(isPasswordLike), isRandomFragment),
+    ...findCredentials(output),
+    ...(passwords.length > 0 ? findFragments(output, passwords, isRandomFragment) : []),
     ...findSecretParts(output, secrets),
     ...quoted.find(output),
   ];

@@ -158,6 +158,8 @@ export interface HostConnections {
   readonly sessions: SessionPool;
   /** The provider instance, which reaches the hosts through the SSH connections in `sessions`. */
   readonly provider: Provider;
+  /** The state of `-show-sensitive`, for any further provider that the run creates. Defaults to `available`. */
+  readonly unmasking?: "requested" | "available";
   /** Fires on the first Ctrl-C. Running operations are allowed to finish, but no new ones start. */
   readonly signal?: AbortSignal;
   /** Fires on the second Ctrl-C. Running operations are abandoned. */

@@ -64,6 +64,8 @@ const validated = (setting: string) =>
     `file {\n path = "FILE"\n mode = "0600"\n ${setting}\n validate = "echo bad words: $(cut -d' ' -f1 %s), $(cut -d' ' -f2 %s) >&2; false"\n}`,
   );
 
+const custom = (settings: string) => step(`custom {\n name = "one"\n update = "true"\n ${settings}\n}`);
+
 test.each([
   [
     "a misspelled name in a template",
@@ -98,10 +100,67 @@ test.each([
     ),
     "(hidden, because the output may contain a secret)\n  rejected\n",
   ],
+  [
+    "a secret in the result of a read script",
+    custom('read = "echo slow $PW"\n want = "fast"\n secret_environment = { PW = var.pw }'),
+    "It printed:\n  slow (sensitive value)\n",
+  ],
+  [
+    "an unknown password in a URL or a variable",
+    step('command { run = "echo pg://shop:$(echo old)-password@db API_TOKEN=$(echo old)-token; exit 3" }'),
+    "pg://shop:(sensitive value)@db API_TOKEN=(sensitive value)\n",
+  ],
+  [
+    "a token from the write-only content of another step",
+    `${step('file {\n path = "FILE"\n secret_content = "STRIPE=sk_9fA3kLm0PzQ7\\n"\n}')}
+    step "two" {\ncommand { run = "echo rejected sk_$(echo 9fA3k)Lm0PzQ7; exit 3" }\n}`,
+    "rejected (sensitive value)\n",
+  ],
 ])("gives the reason for a failure that quotes %s", async (_, circuit, expected) => {
   await embedded.apply(circuit.replace("FILE", `${embedded.host.root}/file`), { before });
   expect(formatDiagnosticEvents(embedded.events)).toContain(expected);
   expect(formatDiagnosticEvents(embedded.events)).toContain("use -show-sensitive");
+});
+
+test.each([
+  ["a sensitive query", step('query {\n run = "echo $(echo sword)fish >&2; exit 3"\n sensitive = true\n}')],
+  ["a secret that still differs", custom('read = "echo $(echo sword)fish"\n secret_want = var.pw')],
+  ["a sensitive setting that still differs", custom('read = "echo $(echo sword)fish"\n want = var.pw')],
+])("hides the output of %s, and names the option", async (_, circuit) => {
+  const outcome = await embedded.apply(circuit, { before });
+  expect(formatDiagnosticEvents(embedded.events)).toMatch(/\(hidden, because.*use -show-sensitive/s);
+  expect(JSON.stringify(outcome.diagnostics)).not.toContain("swordfish");
+  expect(formatDiagnosticEvents(embedded.events)).not.toContain("swordfish");
+});
+
+test.each([
+  ['want = "x"\n secret_environment = { PW = var.pw }', "refused (sensitive value)"],
+  ["secret_want = var.pw", "(hidden, because the output may contain a secret)"],
+])("masks the errors of a read script with %j", async (settings, expected) => {
+  const plan = embedded.plan(custom(`read = "echo refused $PW >&2; exit 3"\n ${settings}`), { before });
+  await expect(plan).rejects.toThrow(
+    `The output was:\n  ${expected}\nFix the cause of this failure.\nTo see the masked output, use -show-sensitive.`,
+  );
+});
+
+test("masks a rotated token in the failure that causes a restore", async () => {
+  const { root } = embedded.host;
+  const circuit = (token: string) => `step "one" {
+    file {
+      path           = "${root}/file"
+      secret_content = "STRIPE=${token}"
+    }
+    notify = [handler.load]
+  }
+  handler "load" {
+    command { run = "cd ${root}; echo closing $(cat loaded); cut -d= -f2 file >loaded; grep -q old loaded" }
+    restore_on_failure = true
+  }`;
+  await embedded.apply(circuit("old4Kq7Zm2Xw9"));
+  await embedded.apply(circuit("new8Tb3Yn5Vc1"));
+  const reported = formatDiagnosticEvents(embedded.events);
+  expect(reported).toMatch(/closing \(sensitive value\).*restored these files/s);
+  expect(reported).not.toContain("4Kq7");
 });
 
 test("masks a rotated secret in the output of a check of the restored files", async () => {

@@ -18,7 +18,7 @@ import type { IdleReason } from "../../revision/forecast.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
-import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
+import { isObservable } from "../../values/schema/schema.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import {
   assertPlannedRecipient,
@@ -282,7 +282,7 @@ export const verifiedResult = (
   after: ReadResult<unknown>,
   changing?: ChangeContext,
 ): ConvergeResult => ({
-  ...verifyObject(work.kind, desired, after, work.progress.hidesOutput ? hideValues : showValues),
+  ...verifyObject(work.kind, desired, after, work.progress.hidesOutput === true),
   outcome: getResult(work, desired, responses, changing),
 });
 

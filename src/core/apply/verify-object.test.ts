@@ -3,7 +3,6 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
-import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { toDiagnostic } from "../provider-context.ts";
 import { verifyObject } from "./verify-object.ts";
 
@@ -18,9 +17,9 @@ const stopped = {
   canEnable: true,
 };
 
-function failure(setting: string, after: ReadResult<unknown>, show = showValues, kind = service) {
+function failure(setting: string, after: ReadResult<unknown>, hidesValues = false, kind = service) {
   try {
-    verifyObject(kind, { ...unset, name: "shop", [setting]: true }, after, show);
+    verifyObject(kind, { ...unset, name: "shop", [setting]: true }, after, hidesValues);
   } catch (error) {
     return toDiagnostic(error);
   }
@@ -42,10 +41,7 @@ describe("a setting that still differs", () => {
     const { attributes } = service.schema;
     const enabled = { ...attributes.enabled!, sensitive: true };
     const kind = { ...service, schema: { ...service.schema, attributes: { ...attributes, enabled } } };
-    for (const { detail } of [
-      failure("enabled", after, hideValues),
-      failure("enabled", after, showValues, kind),
-    ])
+    for (const { detail } of [failure("enabled", after, true), failure("enabled", after, false, kind)])
       expect(detail).toContain('"enabled" does not have the expected value.');
   });
 });
@@ -91,6 +87,6 @@ describe("a service that is down after its start", () => {
   });
 
   test("is reported with its log if the configuration is sensitive, because the provider masks it", () => {
-    expect(failure("running", lastRun("ExecMainCode=0"), hideValues).detail).toContain("no such port");
+    expect(failure("running", lastRun("ExecMainCode=0"), true).detail).toContain("no such port");
   });
 });

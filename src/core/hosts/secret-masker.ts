@@ -4,6 +4,7 @@
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
+import { listCredentials } from "../../diagnostics/find-credentials.ts";
 import { mask, maskOutput, type OutputSecrets } from "../../diagnostics/program-output.ts";
 import { createRedactor, type Redactor } from "../../diagnostics/redactor.ts";
 import { registerPublicResult, registerSecretSetting } from "../../diagnostics/result-masker.ts";
@@ -61,23 +62,27 @@ export type OutputMask = (text: string, isCut: boolean) => string;
 
 const loginPath = at("ssh");
 
-/** The next step after masked output. OpenTofu and Terraform print the provider's messages, so the option has no effect. */
-const revealAdvice = {
-  embedded: "To see the masked output, use -show-sensitive.",
-  external:
-    "To see the masked output, run the command on the host. Only the embedded engine supports -show-sensitive for it.",
-};
+/**
+ * The state of `-show-sensitive` for the messages of a provider. It is `unsupported` if they are printed by another
+ * process or are stored first, as with an external engine or a sharded run.
+ */
+export type Unmasking = "requested" | "available" | "unsupported";
+
+const revealAdvice = "To see the masked output, use -show-sensitive.";
+
+const unsupportedRevealAdvice =
+  "To see the masked output, run the command on the host. Only the embedded engine, without shards, supports -show-sensitive for it.";
 
 /**
  * Creates an empty secret masker.
  * @param lacksSensitivePaths set if the engine does not report which values are sensitive. Every setting is then
  *   scanned for known secrets.
- * @param keepsUnmasked whether a masked diagnostic keeps its original detail in {@link Diagnostic.unmasked}
+ * @param unmasking if it is `requested`, a masked diagnostic keeps its original detail in {@link Diagnostic.unmasked}
  */
 export function createSecretMasker(
   { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,
   lacksSensitivePaths = false,
-  keepsUnmasked = false,
+  unmasking: Unmasking = "available",
 ): SecretMasker {
   const runRedactor = createRedactor(mask);
   const registerStrings = (texts: readonly string[]): void => {
@@ -85,6 +90,13 @@ export function createSecretMasker(
     for (const text of texts)
       if (text.length >= globalSecretLength.min && text.length <= globalSecretLength.max)
         runRedactor.add(text);
+  };
+  const documents = new Set<string>();
+  /** Registers the credentials in the value of a secret setting, which the program of any later step may print. */
+  const registerDocument = (text: string): void => {
+    if (text.length > globalSecretLength.max || documents.has(text)) return;
+    documents.add(text);
+    registerStrings(listCredentials(text));
   };
   /** Adds the secrets of a request, which may be too short or too long to be masked in the whole run. */
   const createRequestRedactor = (own: readonly string[]): Redactor => {
@@ -117,6 +129,7 @@ export function createSecretMasker(
       for (const value of values)
         if (isFresh || !listSecretReads(schema).some((path) => getPath(object, path) === value))
           collectStrings(value).forEach(registerSecretSetting);
+      values.flatMap(collectStrings).forEach(registerDocument);
       for (const path of paths) {
         const value = getPath(object, path);
         if (value === undefined || value.data === null) continue;
@@ -139,15 +152,23 @@ export function createSecretMasker(
       if (diagnostics.length === 0) return diagnostics;
       const redactor = createRequestRedactor(own);
       const redact = (text: string): string => maskLogins(redactor.conceal(text));
-      const advice = lacksSensitivePaths ? revealAdvice.external : revealAdvice.embedded;
+      const advice = unmasking === "unsupported" ? unsupportedRevealAdvice : revealAdvice;
+      const maskDetail = (detail: string): string => {
+        const shown = maskOutput(detail, getSecrets, redactor);
+        return shown === detail ? redact(shown) : `${redact(shown)}\n${advice}`;
+      };
       return diagnostics.map((diagnostic) => {
         const summary = redactor.conceal(diagnostic.summary);
-        const shown = maskOutput(diagnostic.detail, getSecrets, redactor);
-        const detail = shown === diagnostic.detail ? redact(shown) : `${redact(shown)}\n${advice}`;
+        const detail = maskDetail(diagnostic.detail);
         if (summary === diagnostic.summary && detail === diagnostic.detail)
           return maskShortReason(diagnostic, redact);
-        const unmasked = keepsUnmasked && { unmasked: new UnmaskedDetail(detail, diagnostic.detail) };
-        return maskShortReason({ ...unmasked, ...diagnostic, summary, detail }, redact);
+        const unmasked = unmasking === "requested" && {
+          unmasked: new UnmaskedDetail(detail, diagnostic.detail),
+        };
+        const alternative = diagnostic.withoutValues && {
+          withoutValues: maskDetail(diagnostic.withoutValues),
+        };
+        return maskShortReason({ ...unmasked, ...diagnostic, ...alternative, summary, detail }, redact);
       });
     },
   };

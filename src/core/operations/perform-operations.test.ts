@@ -102,7 +102,9 @@ describe("performOperations", () => {
       { status: 3, stdout: "the secret" },
       { status: 3, stderr: long },
     ]);
-    expect(await failureDetail(perform(session, [command()], { done: 0 }))).toContain("the (secret)");
+    expect(await failureDetail(perform(session, [command()], { done: 0 }))).toContain(
+      "the (sensitive value)",
+    );
     const detail = await failureDetail(perform(session, [command()], { done: 0 }));
     expect(detail).toMatch(/was:\n {2}… \(10 earlier lines omitted; use -v to show them\)\n {2}line 10\n/);
     expect(detail).toMatch(/line 29$/);
@@ -113,7 +115,7 @@ describe("performOperations", () => {
       { status: 3, stdout: "2 tests failed\n", stderr: "the secret is old\n" },
     ]);
     expect(await failureDetail(perform(session, [command()], { done: 0 }))).toContain(
-      "status 3.\nStandard output:\n  2 tests failed\nStandard error:\n  the (secret) is old",
+      "status 3.\nStandard output:\n  2 tests failed\nStandard error:\n  the (sensitive value) is old",
     );
   });
 

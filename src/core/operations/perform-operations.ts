@@ -2,8 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import { hiddenLines, type LineMask } from "../../diagnostics/program-output.ts";
-import { omissionPrefix } from "../../diagnostics/result-masker.ts";
+import type { LineMask } from "../../diagnostics/program-output.ts";
 import { lines, type Script } from "../../host/shell/script.ts";
 import {
   PipelineAbortedError,
@@ -304,10 +303,8 @@ async function runCommand(
 /** Applies the command's own mask to one line, so that only the lines that it cannot mask are hidden. */
 const createLineMask =
   ({ shown }: CommandOperation, { truncated }: CommandResponse): LineMask =>
-  (line) => {
-    const masked = shown(line, truncated);
-    return masked.startsWith(omissionPrefix) ? hiddenLines : masked;
-  };
+  (line) =>
+    shown(line, truncated);
 
 /** The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM. */
 const killedStatuses = [129, 130, 137, 143];

@@ -1,4 +1,5 @@
 /** @module Keeps former secrets out of the failures that follow a restore. They have left the configuration. */
+import { listCredentials } from "../../diagnostics/find-credentials.ts";
 import { addOutputSecrets } from "../../diagnostics/program-output.ts";
 import { script } from "../../host/shell/script.ts";
 import { HostError, hiddenFromLog, type ReadOnlySession } from "../../host/ssh/index.ts";
@@ -18,6 +19,19 @@ export async function concealOldSecrets(
   const contents = files === "unknown" ? undefined : await readFiles(session, files);
   const texts = contents && [...contents, ...settings];
   addOutputSecrets(message, texts && { texts, publicText: [publicText, files].flat().join(" ") });
+}
+
+/**
+ * Masks the credentials of the restored files in the failure that caused the restore. That output is about the new files,
+ * so the rest of it stays, but the old process may have logged its credentials while it stopped.
+ */
+export async function concealOldCredentials(
+  session: ReadOnlySession,
+  message: string,
+  files: readonly string[],
+): Promise<void> {
+  const texts = (await readFiles(session, files))?.flatMap(listCredentials) ?? [];
+  if (texts.length > 0) addOutputSecrets(message, { texts, publicText: files.join(" ") });
 }
 
 /** Returns the content of some files, or undefined if it cannot be read. */

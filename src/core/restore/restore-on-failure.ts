@@ -31,7 +31,13 @@ export async function restoreAfterFailure(
   const advice = hasTimedOut
     ? 'To allow more time, set "timeout" in the action, or "command_timeout" in the ssh settings.\n'
     : "";
-  const circumstances = { stage: "failed", isFirstStart, hasTimedOut, check: noCheck } as const;
+  const circumstances = {
+    stage: "failed",
+    isFirstStart,
+    hasTimedOut,
+    check: noCheck,
+    failure: failure.detail,
+  } as const;
   const outcome = await chooseFiles(context, handler, circumstances).catch((error) => ({
     text: describeError(error),
     restoredSteps: [],
@@ -81,6 +87,8 @@ interface Circumstances extends Pick<RestoreEvidence, "stage" | "isFirstStart"> 
   readonly check: CheckResult;
   /** Whether the action has exceeded its time limit. */
   readonly hasTimedOut?: boolean;
+  /** The message of the handler's failure. */
+  readonly failure?: string;
 }
 
 const noCheck: CheckResult = { status: "missing" };
@@ -91,7 +99,7 @@ async function chooseFiles(
   handler: RestoringHandler,
   circumstances: Circumstances,
 ) {
-  const { stage, isFirstStart, check, hasTimedOut = false } = circumstances;
+  const { stage, isFirstStart, check, failure, hasTimedOut = false } = circumstances;
   const group = listGroup(context, handler);
   const isNetwork = listChangedServices(context, handler).length > 0;
   const isRequested = isRestoreRequested(group);
@@ -105,7 +113,7 @@ async function chooseFiles(
     followsMigration: migration !== undefined,
   });
   if (files === "old") {
-    const options = { hasTimedOut, hasOldSecrets: stage === "incomplete", mayUndo: !isNetwork };
+    const options = { hasTimedOut, hasOldSecrets: stage === "incomplete", mayUndo: !isNetwork, failure };
     return { reason, ...(await restoreService(context, group, options)) };
   }
   const kept = { reason, text: "", hasFiles: false, isUndone: false, restoredSteps: [] };

@@ -12,7 +12,7 @@ import {
 import { lines } from "../../host/shell/script.ts";
 import { settle } from "../concurrency.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { PrivateFiles } from "./conceal-old-secrets.ts";
+import { concealOldCredentials, type PrivateFiles } from "./conceal-old-secrets.ts";
 import { type CheckResult, recoverService, repeatAction, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { describeStores, findAction, findServiceHash, sendStoreRequest } from "./restoring-handlers.ts";
@@ -23,6 +23,8 @@ interface RestoreOptions {
   readonly hasOldSecrets: boolean;
   /** Whether the new files return if the old ones fail too. */
   readonly mayUndo: boolean;
+  /** The message of the handler's failure, if it has failed itself. */
+  readonly failure: string | undefined;
 }
 
 export interface RestoreResult {
@@ -39,7 +41,7 @@ export interface RestoreResult {
 export async function restoreService(
   context: ProviderContext,
   group: readonly RestoringHandler[],
-  { hasTimedOut, hasOldSecrets, mayUndo }: RestoreOptions,
+  { hasTimedOut, hasOldSecrets, mayUndo, failure }: RestoreOptions,
 ): Promise<RestoreResult> {
   const handler = group[0]!;
   const { session } = handler;
@@ -83,6 +85,7 @@ export async function restoreService(
   if (recovery?.health === "healthy")
     await settle(sendStoreRequest(session, "record the recovery of the service", markHealthy(stores)));
   const check = await runChecks(group, privateFiles);
+  if (failure !== undefined) await concealOldCredentials(session, failure, oldFiles);
 
   const haveFailedToo = recovery ? recovery.health === "failed" : check.status === "failed";
   if (mayUndo && haveFailedToo && restored.length > 0) {

@@ -274,7 +274,7 @@ const unsupportedBlockWarning = ({ range, reason }: UnsupportedBlock): Diagnosti
 async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<RunAwaitingApply> {
   const { project, connections, selection, events, parallelism = defaultParallelism } = request;
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
-  const { provider, sessions, signal, forceSignal } = connections;
+  const { provider, sessions, signal, forceSignal, unmasking = "available" } = connections;
   const readsHosts = refresh && saved === undefined;
   const options: RunOptions = {
     ...(readsHosts
@@ -303,12 +303,12 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     procedureMaintenance: request.procedureMaintenance,
     ...(saved === undefined ? { events } : { saved, events: withoutReads(events) }),
     ...(signal !== undefined && { signal }),
-    cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
+    cleanup: { createProvider: () => createProvider({ sessions, unmasking }), signal: forceSignal },
   };
   // A provider records the changes that it has planned, so each further attempt needs a new one.
   const unused = [provider];
   const nextProvider = () => {
-    const next = unused.pop() ?? createProvider({ sessions });
+    const next = unused.pop() ?? createProvider({ sessions, unmasking });
     if (next === provider) return next;
     if (project.root !== undefined) maskConfiguredSecrets({ ...project.root, provider: next });
     forceSignal?.addEventListener("abort", () => next.stop());

@@ -80,7 +80,8 @@ function connect(
     ? listSecretVariableStrings(project.configuration, project.variables)
     : [])
     sessions.conceal!(text);
-  const provider = createProvider({ sessions });
+  const createShardProvider = () => createProvider({ sessions, unmasking: "unsupported" });
+  const provider = createShardProvider();
   const abandon = (): void => {
     provider.stop();
     void sessions.close();
@@ -89,7 +90,7 @@ function connect(
   return {
     provider,
     sessions,
-    cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
+    cleanup: { createProvider: createShardProvider, signal: forceSignal },
     async close() {
       forceSignal?.removeEventListener("abort", abandon);
       await provider.close();

@@ -3,7 +3,6 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Script } from "../../host/shell/script.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
-import type { Show } from "../../values/schema/schema.ts";
 import type { ReturnedValues, ValidateRequest } from "./common-definition.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { StoredInputs } from "./local-file.ts";
@@ -148,6 +147,7 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
   readonly explainMismatch?: (request: {
     readonly settings: Stored<S>;
     readonly after: ReadResult<F>;
-    readonly show: Show;
+    /** Whether the values on the host may be former secrets, which the explanation must not show. */
+    readonly hidesValues: boolean;
   }) => string | undefined;
 }

@@ -108,13 +108,13 @@ describeLab("script-based kinds", () => {
 
     test("does not treat a failed read as a missing object", async () => {
       expect(await planProblems("custom", { ...file("a"), read: "no-such-tool" })).toMatchObject([
-        { detail: expect.stringMatching(/status 127.*no-such-tool: not found/) },
+        { detail: expect.stringMatching(/status 127.*no-such-tool: not found/s) },
       ]);
     });
 
     test("fails and shows the read output if the create script has no effect", async () => {
       expect(problem(await apply("custom", { ...file("b"), read: "echo off" }))).toContain(
-        'It printed "off"',
+        "It printed:\n  off",
       );
     });
 
@@ -235,7 +235,7 @@ describeLab("script-based kinds", () => {
         ...at("picky"),
         secret_headers: { Authorization: 'Bearer HUSH"to\\ken' },
       });
-      expect(problem(refused)).toMatch(/bad token Bearer \(secret\)\s+HTTP status 422/);
+      expect(problem(refused)).toMatch(/bad token Bearer \(sensitive value\)\s+HTTP status 422/);
     });
   });
 });

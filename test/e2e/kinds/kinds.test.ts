@@ -372,7 +372,7 @@ systemctl daemon-reload`);
         stdin: "pass phrase\n",
       };
       const failed = await apply("command", settings);
-      expect(problem(failed)).toContain("plain /home/plain (secret) (secret)\n  0");
+      expect(problem(failed)).toContain("plain /home/plain (sensitive value) (sensitive value)\n  0");
       expect(problem(failed)).not.toMatch(/top-secret|pass phrase/);
       const fine = await made("command", { ...settings, success_codes: [3] });
       expect(object(fine)).toMatchObject({

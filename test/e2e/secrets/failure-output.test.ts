@@ -84,6 +84,8 @@ describeLab("the output of failures", () => {
           const { env, parts } = await plantCanaries(join(root, "client"), lab, stores);
           const worker = await startWorker(["-v"], env);
           const output = await run("apply -auto-approve", 1, { env });
+          expect(unwrap(output)).not.toContain("use-show-sensitive");
+          expect(unwrap(output)).toContain(unwrap("To see the masked output, run the command on the host."));
           const id = /runs attach (\w+)/.exec(output)?.[1];
           expect(id, output).toBeDefined();
           const history = await servers.temporal.run("workflow", "show", `-w=conn3x-${id}`, "--output=json");

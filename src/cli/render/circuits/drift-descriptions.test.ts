@@ -4,6 +4,8 @@
  */
 import { describe, expect, test } from "vitest";
 import { verifyObject } from "../../../core/apply/verify-object.ts";
+import { maskOutput } from "../../../diagnostics/program-output.ts";
+import { createRedactor } from "../../../diagnostics/redactor.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { describeDifferences } from "../../../resources/framework/describe-differences.ts";
 import { excerpt } from "../../../resources/framework/drift-descriptions.ts";
@@ -13,7 +15,7 @@ import { findDifferences } from "../../../revision/value-differences.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { fromPlain, type Plain } from "../../../values/plain-data.ts";
-import { type AttributeSchema, hideValues, isConfigurable } from "../../../values/schema/schema.ts";
+import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import { boolValue, stringValue, type Value } from "../../../values/value.ts";
 import { createDriftListing } from "../drift.ts";
 import { lineText } from "../plan-line.ts";
@@ -146,9 +148,10 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
     };
     let detail = "";
     try {
-      verifyObject(unchanged, { [name]: expected }, { state: "present", facts: null }, hideValues);
+      verifyObject(unchanged, { [name]: expected }, { state: "present", facts: null }, true);
     } catch (error) {
-      detail = (error as { diagnostic: { detail: string } }).diagnostic.detail;
+      const { diagnostic } = error as { diagnostic: { detail: string } };
+      detail = maskOutput(diagnostic.detail, () => ({ texts: [], publicText: "" }), createRedactor());
     }
     expect(detail).toContain("object");
     expect(detail).not.toMatch(new RegExp(`\\b${name}\\b`));

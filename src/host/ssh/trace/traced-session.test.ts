@@ -147,6 +147,15 @@ test.each([70_000, 40_000])("masks a secret of %i characters in truncated output
   expect(stdout).not.toMatch(/s\d/);
 });
 
+test("masks credentials that the run does not know", async () => {
+  const output = "closing pg://shop:former@db/shop PGPASSWORD=former-one SSL_KEY=/etc/ssl/shop.key";
+  const { session, events } = createTracedSession(commandResult(output));
+  await session.query(raw("journalctl"));
+  expect(events.at(-1)).toMatchObject({
+    stdout: "closing pg://shop:(secret)@db/shop PGPASSWORD=(secret) SSL_KEY=/etc/ssl/shop.key",
+  });
+});
+
 describe("a session pool", () => {
   const refusing: Transport = {
     connect: async ({ password, host }) => {

@@ -1,5 +1,8 @@
 /** @module Wraps an SSH session so that every request to the host and every response is logged. */
 import { StringDecoder } from "node:string_decoder";
+import { findCredentials } from "../../../diagnostics/find-credentials.ts";
+import { secretPlaceholder } from "../../../diagnostics/result-masker.ts";
+import { maskSpans } from "../../../diagnostics/string-masker.ts";
 import { formatMode } from "../../../values/file-mode.ts";
 import { HostError, PipelineAbortedError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
@@ -77,7 +80,8 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
     const isCut = bytes.length > maxLoggedBytes;
     // The decoder drops an incomplete last character, which would otherwise become a replacement character.
     const whole = new StringDecoder("utf8").write(bytes.subarray(0, maxLoggedBytes));
-    const text = output(tracing.conceal(isCut ? whole : bytes.toString("utf8"), isCut));
+    const masked = output(tracing.conceal(isCut ? whole : bytes.toString("utf8"), isCut));
+    const text = maskSpans(masked, findCredentials(masked), secretPlaceholder);
     return isCut || text.length > maxLoggedCharacters
       ? `${text.slice(0, maxLoggedCharacters)}\n… (${bytes.length} bytes in total)`
       : text;

@@ -139,7 +139,7 @@ test.each([
     commandKind.execution?.explainMismatch?.({
       settings: withDefaults(commandKind, commandObject({})),
       after: present(facts),
-      show: showValues,
+      hidesValues: false,
     }),
   ).toContain(cause);
 });

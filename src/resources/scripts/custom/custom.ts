@@ -21,13 +21,10 @@ import {
   type PartialValues,
   type Planned,
   type Problems,
-  quoted,
   type ReadResult,
   reportReadFailure,
   requireAccounts,
-  type Show,
   type Stored,
-  truncate,
   type ValidateRequest,
   warnOfUnexpandedVariables,
 } from "../../framework/index.ts";
@@ -35,7 +32,7 @@ import { buildInvocation } from "../command/invocation.ts";
 import { type CommandRunSettings, runCommand } from "../command/operation.ts";
 import { createResultMasker } from "../command/secrets.ts";
 import { checkComparison, createComparison } from "./comparison.ts";
-import { defineScriptQuery, type ReadScriptResult, toReadFailure } from "./read-scripts.ts";
+import { defineScriptQuery, formatReadOutput, type ReadScriptResult, toReadFailure } from "./read-scripts.ts";
 import { type CustomResourceSettings, customSettings, scriptSettingNames } from "./schema.ts";
 
 /** The output of the `read` script in its original and canonical forms, or null if the object does not exist. */
@@ -99,7 +96,9 @@ export const customKind = defineStep({
     removal: ({ settings }) =>
       settings.delete === null ? "stays on the host because it has no delete script" : undefined,
   },
-  execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
+  execution: {
+    explainMismatch: ({ settings, after, hidesValues }) => explainMismatch(settings, after, hidesValues),
+  },
 });
 
 function validateScripts({ config }: ValidateRequest<CustomResourceSettings>): Problems {
@@ -222,11 +221,14 @@ function runScript(
 function explainMismatch(
   settings: Stored<CustomResourceSettings>,
   after: ReadResult<ReadScriptFacts>,
-  show: Show,
+  hidesValues: boolean,
 ): string {
   const rule =
     "After the create or update script has run, the read script must exit with status 0 and print the desired state.";
-  if (after.state !== "present" || after.facts === null || settings.want === null) return rule;
-  const printed = observe(after.facts, settings).want ?? settings.want;
-  return `${rule}${show(` It printed ${quoted(truncate(printed, 500))}.`)}`;
+  const wanted = settings.want ?? settings.secret_want;
+  if (after.state !== "present" || after.facts === null || wanted === null) return rule;
+  const printed = createComparison(settings).observed(wanted, after.facts.printed);
+  if (printed.trim() === "") return `${rule} It printed nothing.`;
+  const secrets = hidesValues ? { sensitive: true } : toCommand(settings);
+  return `${rule} It printed:\n${formatReadOutput(printed, secrets)}`;
 }

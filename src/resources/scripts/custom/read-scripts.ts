@@ -6,6 +6,7 @@
 import {
   buildRecordsScript,
   type FactQuery,
+  markOutput,
   notKnownYet,
   type Plain,
   parseRecords,
@@ -15,6 +16,7 @@ import {
   type Script,
   script,
   takeCauseLines,
+  truncate,
   unreadable,
 } from "../../framework/index.ts";
 import { type CommandSecretSettings, createOutputMasker } from "../command/secrets.ts";
@@ -81,22 +83,34 @@ function parseResults(output: Buffer, count: number): readonly ReadScriptResult[
   }
 }
 
-/**
- * Returns the result for a failed read script. The message includes the last three lines of standard error, with
- * secrets masked.
- */
+/** Returns the result for a failed read script. The message includes the end of its standard error. */
 export function toReadFailure(
   scriptName: string,
   { status, stderr }: ReadScriptResult,
   settings: CommandSecretSettings,
 ): ReadResult<never> {
   const { text, cause } = takeCauseLines(stderr);
-  const errors = createOutputMasker(settings)(text)
-    .trim()
-    .split("\n")
-    .slice(-3)
-    .join("; ")
-    .replace(/\.$/, "");
   const outcome = cause === "not-started" ? "could not be started" : `failed with exit status ${status}`;
-  return unreadable(`could not be read: ${scriptName} ${outcome}${errors && `: ${errors}`}`, cause);
+  return unreadable(describeReadFailure(`${scriptName} ${outcome}`, text, settings), cause);
+}
+
+/** Describes a failed read with its output. The result ends with a phrase, because a message appends a period to it. */
+export function describeReadFailure(
+  failure: string,
+  output: string,
+  settings: CommandSecretSettings,
+): string {
+  const reason = `could not be read: ${failure}`;
+  if (output.trim() === "") return reason;
+  return `${reason}. The output was:\n${formatReadOutput(output, settings)}\nFix the cause of this failure`;
+}
+
+/** The limits for the output of a read in a message, which a plan may repeat for many hosts. */
+const maxOutput = { lines: 10, lineLength: 500 };
+
+/** Returns the last lines of an output, indented and marked so that the provider masks them. */
+export function formatReadOutput(output: string, settings: CommandSecretSettings): string {
+  const lines = output.trim().split(/\r?\n/).slice(-maxOutput.lines);
+  const indented = lines.map((line) => `  ${truncate(line, maxOutput.lineLength)}`);
+  return markOutput(indented.join("\n"), createOutputMasker(settings));
 }

@@ -22,12 +22,9 @@ import {
   type PartialValues,
   type Planned,
   type Problems,
-  quoted,
   type ReadResult,
   reportReadFailure,
-  type Show,
   type Stored,
-  truncate,
   tryParseJson,
   type ValidateRequest,
 } from "../../framework/index.ts";
@@ -37,6 +34,8 @@ import { getChild, parsePath } from "../custom/json-path.ts";
 import {
   defaultReadTimeout,
   defineScriptQuery,
+  describeReadFailure,
+  formatReadOutput,
   type ReadScriptResult,
   toReadFailure,
 } from "../custom/read-scripts.ts";
@@ -96,7 +95,9 @@ export const httpRequestKind = defineStep({
   delete: ({ prior, facts }) =>
     facts === null ? [] : [sendRequest(prior, { method: "DELETE", url: prior.url })],
   import: { parse: ({ id }) => ({ url: id.slice(1) }) },
-  execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
+  execution: {
+    explainMismatch: ({ settings, after, hidesValues }) => explainMismatch(settings, after, hidesValues),
+  },
 });
 
 function validateBody({ config }: ValidateRequest<HttpRequestSettings>): Problems {
@@ -127,8 +128,10 @@ function interpretResponse(result: ReadScriptResult, settings: HttpQueryKey): Re
   const end = result.stdout.lastIndexOf("\n");
   const [body, status] = [result.stdout.slice(0, end), Number(result.stdout.slice(end + 1))];
   if (status === 404 || status === 410) return { state: "present", facts: null };
-  if (!(status >= 200 && status < 300))
-    return { state: "unreadable", why: `could not be read: GET returned HTTP status ${status}` };
+  if (!(status >= 200 && status < 300)) {
+    const why = describeReadFailure(`GET returned HTTP status ${status}`, body, toSecretSettings(settings));
+    return { state: "unreadable", why };
+  }
   const found = (text: string): ReadResult<HttpApiObjectFacts> => ({
     state: "present",
     facts: { body: text, canonical: createComparison(settings).canonical(text) },
@@ -203,10 +206,16 @@ const sendRequest = (settings: HttpQueryKey, request: CurlRequest): Operation =>
 function explainMismatch(
   settings: Stored<HttpRequestSettings>,
   after: ReadResult<HttpApiObjectFacts>,
-  show: Show,
+  hidesValues: boolean,
 ): string {
   if (after.state !== "present" || after.facts === null)
     return "Check that a GET request to the configured URL returns the object.";
-  const returned = quoted(truncate(observedBody(after.facts.body, settings), 500));
-  return `If the server rewrites or omits some values, list their paths in "ignore". If the object is nested inside the response, set "select" to its path.${show(` The server returned ${returned}.`)}`;
+  const advice =
+    'If the server rewrites or omits some values, list their paths in "ignore". If the object is nested inside the response, set "select" to its path.';
+  const wanted = settings.body ?? settings.secret_body;
+  const { body } = after.facts;
+  const returned = wanted === null ? body : createComparison(settings).observed(wanted, body);
+  if (returned.trim() === "") return `${advice} The response was empty.`;
+  const secrets = hidesValues ? { sensitive: true } : toSecretSettings(settings);
+  return `${advice} The server returned:\n${formatReadOutput(returned, secrets)}`;
 }
