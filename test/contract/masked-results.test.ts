@@ -113,7 +113,7 @@ test.each([
   const read = (more: string, result: string) =>
     step("read", "read_file", `path = "ROOT/directory/file"\n${more}`) + copy(`step.read.${result}`);
   expect(await apply(read("", "content"))).toContain('set "sensitive = true"');
-  expect(readState()).not.toContain("private text");
+  expect(existsSync(embedded.statePath)).toBe(false);
   expect(await apply(read("sensitive = true", "sensitive_content"))).toBe("");
   expect(await apply(read("sensitive = false", "content"))).toBe("");
   expect(readCopy()).toBe("private text");
