@@ -13,6 +13,7 @@ import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
 import {
   detectApplyPhase,
   detectDestroy,
+  detectForcedReplacement,
   detectValidation,
   isApplyingFile,
 } from "./adapters/engine-command.ts";
@@ -35,6 +36,10 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
       provider.planResource(
         isNull(request.config) && detectDestroy() ? { ...request, keepsAccess: true } : request,
       ),
+  }),
+  (provider) => ({
+    ...provider,
+    planResource: (request) => provider.planResource({ ...request, mayBeForced: detectForcedReplacement() }),
   }),
   // These change values, so they precede the checks of those values.
   withoutEditedFileSizes,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { classifyCommand, isDestroyCommand } from "./engine-command.ts";
+import { classifyCommand, isDestroyCommand, mayForceReplacement } from "./engine-command.ts";
 
 test.each([
   ["plan -refresh=false", {}, "no"],
@@ -23,4 +23,15 @@ test.for([
   ["plan -destroy=false -out=no-destroy", {}, false],
 ] as const)("%s with the environment %j is a destroy: %s", ([command, environment, expected]) => {
   expect(isDestroyCommand(command.split(" "), environment)).toBe(expected);
+});
+
+test.for([
+  ["apply -auto-approve", {}, false],
+  ["plan -out=no-replace", {}, false],
+  ["plan -replace=a.b", {}, true],
+  ["apply --replace a.b", {}, true],
+  ["plan", { TF_CLI_ARGS_plan: "'-replace=a.b[0]'" }, true],
+  ["", {}, true],
+] as const)("%j with the environment %j may force a replacement: %s", ([command, environment, expected]) => {
+  expect(mayForceReplacement(command.split(" "), environment)).toBe(expected);
 });

@@ -33,10 +33,21 @@ export function detectRefreshOnly(): boolean {
   return findCommand(args) === "refresh" || hasFlag("refresh-only", args, process.env);
 }
 
-function hasFlag(name: string, args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
-  const all = [...args, environment.TF_CLI_ARGS, environment[`TF_CLI_ARGS_${findCommand(args)}`]].join(" ");
-  return new RegExp(`(?:^|\\s)--?${name}(?:=true)?(?:\\s|$)`).test(all);
+/** Checks whether the engine that started this process may replace instances on request. */
+export const detectForcedReplacement = (): boolean => mayForceReplacement(getEngineArguments(), process.env);
+
+/** Checks whether an engine command has `-replace`, or is unknown. The parameters are those of {@link classifyCommand}. */
+export function mayForceReplacement(args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
+  const command = findCommand(args);
+  if (command !== "plan" && command !== "apply") return true;
+  return /(?:^|[\s"'])--?replace\b/.test(joinArguments(args, environment));
 }
+
+const joinArguments = (args: readonly string[], environment: NodeJS.ProcessEnv): string =>
+  [...args, environment.TF_CLI_ARGS, environment[`TF_CLI_ARGS_${findCommand(args)}`]].join(" ");
+
+const hasFlag = (name: string, args: readonly string[], environment: NodeJS.ProcessEnv): boolean =>
+  new RegExp(`(?:^|\\s)--?${name}(?:=true)?(?:\\s|$)`).test(joinArguments(args, environment));
 
 /**
  * Returns the last argument of the engine's `apply` command, which is the plan file if there is one. The engine starts

@@ -145,6 +145,8 @@ export interface PlanRequest {
   readonly unsettled?: boolean;
   /** The write-only settings that are unknown in `config`, but that the engine knows to have their applied values. */
   readonly unchangedSecrets?: readonly string[];
+  /** Whether plain OpenTofu or Terraform may replace the instance because of `-replace`. Defaults to false. */
+  readonly mayBeForced?: boolean;
   /**
    * Whether a new object may take computed values from another instance that manages it. The engine must then apply
    * the plan without planning the instance again. Defaults to false.
@@ -301,6 +303,8 @@ export interface ApplyRequest {
   /** Waits for the other instances of a shared run, and returns whether each needs it. Only the embedded engine sends it. */
   readonly joinRun?: ((isNeeded: boolean) => Promise<readonly boolean[]>) | undefined;
   readonly retries?: RetryPolicy | undefined;
+  /** Whether an earlier attempt may have changed the host. Only the core sets this. */
+  readonly hasFailedAttempt?: boolean;
   /** Checks whether the engine can still record another attempt. */
   readonly mayRetry?: () => boolean;
   /** Whether the embedded engine's state can outlive its journal, so that the host must record the change (rule C19). */
@@ -374,7 +378,10 @@ export interface ApplyResponse {
   readonly copies?: readonly FileCopy[];
   /** Whether a failed step may have finished or must be resumed. It returns no new object, and its journal entry must stay. */
   readonly mayBeComplete?: true;
-  /** Whether a step has failed before it could change anything, as in `validate`, or a late deletion has changed nothing. */
+  /**
+   * Whether a step has failed before it could change anything, as in `validate`, or a late deletion has changed nothing.
+   * It is also set if a new step has no change to notify its handlers of (rule C15).
+   */
   readonly isHostUntouched?: boolean;
 }
 

@@ -220,7 +220,7 @@ test("imports a file with mode 0600 without its content, and then plans no chang
   expect(other.decision.action).toBe("update");
 });
 
-// OpenTofu runs a handler whenever the planned revision is unknown, even if the apply then keeps it.
+// OpenTofu replaces a handler whenever the planned revision is unknown, even if the apply then keeps it.
 test.each([
   ["line", "line", { regexp: "^t0p" }],
   ["block", "content", { name: "db" }],

@@ -5,6 +5,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import { applyHandler } from "../handlers/apply-handler.ts";
+import { recordDeletedStep } from "../handlers/unchanged-triggers.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { applyLiveRead } from "../read/apply-live-read.ts";
@@ -24,7 +25,8 @@ export async function applyResource(context: ProviderContext, request: ApplyRequ
   if (kind.role === "action") return applyHandler(context, kind, request);
   if (isNull(request.planned)) {
     const plannedPrivate = extractRemovedPrivateData(request.plannedPrivate);
-    return removeStep(context, kind, { ...request, plannedPrivate });
+    const remove = () => removeStep(context, kind, { ...request, plannedPrivate });
+    return recordDeletedStep(context, kind, request, remove);
   }
   const skipped = wasSkipped(getFields(request.planned));
   if (skipped) return applySkipped(context, kind, request);

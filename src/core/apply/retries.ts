@@ -59,6 +59,7 @@ export async function applyWithRetries(
     let { plannedPrivate } = request;
     const latest = await applyResource({
       ...request,
+      hasFailedAttempt: !isHostUntouched,
       onBegin(seen, object) {
         plannedPrivate = seen;
         return onBegin?.(seen, object);

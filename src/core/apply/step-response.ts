@@ -14,6 +14,7 @@ import { getOnboardingRole } from "../adoption/onboarding-role.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { declaresAbsence } from "../guards/kind-safeguards.ts";
 import { findServiceStart } from "../handlers/deferred-start.ts";
+import { recordUnchangedStep } from "../handlers/unchanged-triggers.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { withdrawMigration } from "../migrations/record-migrations.ts";
 import { recordPeer } from "../objects/object-peers.ts";
@@ -29,6 +30,7 @@ import { requestFinalCheck } from "./final-checks.ts";
 import { listExplicitSettings } from "./resource-hook-inputs.ts";
 import type { StartedStep } from "./started-step.ts";
 import { buildPrivateData, recordResult } from "./step-private-data.ts";
+import { isUnchangedCreate } from "./unchanged-create.ts";
 import { isUnchangedUpdate } from "./unchanged-update.ts";
 
 /** @throws HostError if a change record cannot be written */
@@ -76,7 +78,18 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
     ...step.progress.warnings,
     ...warnAboutLostAccess(desired, getFacts(step.found), after.facts),
   ];
-  return { state, private: privateData, diagnostics, report: step.progress.report, ...(idle && { idle }) };
+  const response = { state, private: privateData, diagnostics, report: step.progress.report };
+  const isHostUntouched = finishCreate(step, after, state);
+  return { ...response, ...(idle && { idle }), ...(isHostUntouched && { isHostUntouched }) };
+}
+
+/** Records a new step that has changed nothing, and checks whether no earlier run has applied its settings either. */
+function finishCreate(step: StartedStep, after: ConvergeResult, state: Value): boolean {
+  if (step.isCreate) step.changeRecord.finishCreate();
+  if (!isUnchangedCreate(step, after)) return false;
+  const earlier = step.changeRecord.findEarlier();
+  recordUnchangedStep(step, state, earlier);
+  return earlier.length === 0;
 }
 
 /** Checks whether a step has changed nothing on its host, either itself or through the step that delivers its file. */

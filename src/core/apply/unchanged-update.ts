@@ -7,6 +7,7 @@ import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
+import { hasUnsavedChange } from "../read/unsaved-changes.ts";
 import { writeOnlyEdits } from "../stored/write-only-settings.ts";
 import type { ConvergeResult } from "./converge.ts";
 import type { DecodedStep } from "./decoded-step.ts";
@@ -24,13 +25,15 @@ export async function isUnchangedUpdate(
   { outcome, idle }: ConvergeResult,
   state: Value,
 ): Promise<boolean> {
+  const { context, session, kind, request, data } = work;
+  // No refresh has found the record of a killed run if this one applies a saved plan again.
+  if (hasUnsavedChange(context, session, request.prior, data)) return false;
   if (outcome?.changed === false) return true;
-  const { kind, request, data } = work;
   if (!idle || mayBeClone(getSshBlock(request.prior), getSshBlock(request.planned), undefined)) return false;
   // The step that delivers the file has already made this step's edit, so the file has changed all the same.
-  if (editsDeliveredFile(work.context, kind, request.planned, "restored")) return false;
+  if (editsDeliveredFile(context, kind, request.planned, "restored")) return false;
   if (data.unsettled === true || adoptsDrift(work, state)) return false;
-  return !(await mayBeChangedByEarlierStep(work, state));
+  return !(await mayBeChangedSincePlan(work, state));
 }
 
 /**
@@ -46,12 +49,11 @@ function adoptsDrift({ kind, ignored, data: { applied } }: DecodedStep, state: V
   });
 }
 
-/** Checks whether this run has changed the host, and the object has another value than the refresh found. */
-async function mayBeChangedByEarlierStep(
+/** Checks whether the object has another value than the refresh found, or an earlier step may have written its secret. */
+async function mayBeChangedSincePlan(
   { context, session, kind, request, desired, data }: DecodedStep,
   state: Value,
 ): Promise<boolean> {
-  if (context.writes.changeCount(getRoute(session)) === 0) return false;
   const prior = getFields(request.prior)!;
   const current = getFields(state)!;
   const differs = attributeEntries(kind.schema).some(([name, { observed, volatile }]) => {
@@ -62,6 +64,7 @@ async function mayBeChangedByEarlierStep(
     return wasManaged && !isNull(now) && !valuesEqual(before, now);
   });
   if (differs) return true;
+  if (context.writes.changeCount(getRoute(session)) === 0) return false;
   const edits = await writeOnlyEdits(context.hashes, kind, request, data);
   return edits.some(({ path }) => desired[getRootName(path)] !== null);
 }

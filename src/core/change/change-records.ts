@@ -6,15 +6,22 @@
  * creates a missing object receives no prior state, so a repair uses the hash of the step's settings instead. That key
  * also reaches the other steps that declare the same object with the same settings.
  */
-import { deleteChangeRecords, writeChangeRecord } from "../../host/shell/change-records.ts";
+import { deleteChangeRecords, writeChangeRecord, writeRecords } from "../../host/shell/change-records.ts";
 import { lines, type Script } from "../../host/shell/script.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, isObservable } from "../../values/schema/schema.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
-import type { StepScope } from "../ownership/step-scope.ts";
+import { deleteOnceSaved, type StepScope } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { findChangeRecords, isKnownRecord, listRecordKeys } from "../read/unsaved-changes.ts";
+import {
+  findChangeRecords,
+  getUnsavedCreateName,
+  hasUnsavedCreate,
+  isKnownRecord,
+  listRecordKeys,
+  unsavedCreateKey,
+} from "../read/unsaved-changes.ts";
 import type { KnownChangeRecords } from "../stored/known-change-records.ts";
 import { isAbandoned, type PrivateData } from "../stored/private-data.ts";
 
@@ -68,11 +75,36 @@ export class ChangeRecord {
       ? isObservable(kind.schema) || creation.wasMissing
       : data.applied.size > 0 && data.changeRecords?.settings === settings;
     const [key] = mayBeRepair ? [settings] : listRecordKeys(request.prior, undefined);
-    if (key === undefined) return undefined;
+    const others = this.#beginCreate();
+    if (key === undefined) return others.length === 0 ? undefined : writeRecords(others);
     this.name = `${key}.${settings}.${context.walk.id}`;
-    const record = writeChangeRecord(this.name, [key, ...listAllKeys(request.prior, data.changeRecords)]);
+    const record = writeChangeRecord(
+      this.name,
+      [key, ...listAllKeys(request.prior, data.changeRecords)],
+      others,
+    );
     const origins = this.recordOrigins?.();
     return origins === undefined ? record : lines([record, origins]);
+  }
+
+  /** Returns the record that takes the place of the journal's entry for a new step, which external engines lack. */
+  #beginCreate(): readonly string[] {
+    const { context, isCreate } = this.#step;
+    if (!isCreate || context.engine === "embedded") return [];
+    deleteOnceSaved(this.#step, [context.walk.id]);
+    return [getUnsavedCreateName(context)];
+  }
+
+  /** Ends the evidence of a killed run's new steps once the engine has saved this one, which notifies its handlers. */
+  finishCreate(): void {
+    const { context, session } = this.#step;
+    if (hasUnsavedCreate(context, session)) deleteOnceSaved(this.#step, [unsavedCreateKey]);
+  }
+
+  /** Returns the records of the steps that have changed the host with the same settings. */
+  findEarlier(): readonly string[] {
+    const { context, session } = this.#step;
+    return findChangeRecords(context, session, [hashSettings(this.#step)]);
   }
 
   /**

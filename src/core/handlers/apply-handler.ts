@@ -8,6 +8,7 @@ import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { noChangeDecision } from "../../revision/decide-instance-action.ts";
+import { markIdle } from "../../revision/forecast.ts";
 import { areTriggersEquivalent, runsInPlace } from "../../revision/handlers/compare-triggers.ts";
 import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import {
@@ -17,7 +18,8 @@ import {
 } from "../../revision/handlers/markers.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { assignRevision } from "../../revision/revision.ts";
-import { getFields } from "../../values/nested-values.ts";
+import { getFields, getStringAt } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { deletedResponse, failureResponse, prependDiagnostics, resolveId } from "../apply/apply-response.ts";
 import { removeStep } from "../apply/remove-step.ts";
@@ -53,8 +55,10 @@ import {
 } from "./before-action.ts";
 import { getFinalRunNeed, getHandlerObject, mayHaveFinalRun } from "./final-runs.ts";
 import { runAction, type SkippedAction } from "./run-action.ts";
+import { recordDeletedHandler, takeUnchangedHandler } from "./unchanged-triggers.ts";
 
 const notNeeded: SkippedAction = { idle: "not_needed" };
+const notTriggered: SkippedAction = { ...notNeeded, skipReason: "none of its steps has changed the host" };
 
 /** Applies the resource that a handler compiles to. A failed run is not recorded, so the next apply retries it. */
 export async function applyHandler(
@@ -63,18 +67,22 @@ export async function applyHandler(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { planned } = request;
-  const { outcome, cause } = decideAtApply(context, request);
+  const unchanged = takeUnchangedHandler(context, kind, request);
+  const { outcome, cause } = decideAtApply(context, request, unchanged !== undefined);
   const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
   const restoring = recordHandler(context, kind, request);
   const failure = await removeReturnedEdits(context, request, removeStep).catch(toDiagnostic);
   if (failure) return failureResponse(request, failure);
   if (cause === "final_run") return applyFinalRun(context, kind, request, restoring, progress);
   await abandonHandler(context, request, progress.note);
-  if (isNull(planned)) return deleteAction(context, kind, request, progress);
+  if (isNull(planned)) {
+    recordDeletedHandler(context, kind, request);
+    return deleteAction(context, kind, request, progress);
+  }
   try {
     const isPending = outcome !== "skipped";
     const settings = withWriteOnly(kind.schema, plainObject(planned), request.config);
-    let skip: SkippedAction | undefined;
+    let skip = cause === "idle" ? notTriggered : undefined;
     if (isPending) {
       if (await hasObstacle(context, kind, request)) skip = notNeeded;
       else
@@ -88,7 +96,8 @@ export async function applyHandler(
     }
     await finishHandler(context, restoring, request, isPending, progress.note);
     // The revision of a new `before` action triggers the `after` actions, so it must pass on a change.
-    const recorded = await recordAction(context, kind, request, !isPending && cause !== "state_only");
+    const hasNotRun = !isPending && cause !== "state_only";
+    const recorded = await recordAction(context, kind, request, hasNotRun, unchanged);
     return { ...recorded, diagnostics: progress.warnings, ...skip };
   } catch (error) {
     return prependDiagnostics(progress.warnings, failureResponse(request, toDiagnostic(error)));
@@ -98,12 +107,19 @@ export async function applyHandler(
 /**
  * Repeats the decision of the plan with the final triggers. A replacement arrives as a deletion and a creation, and plain
  * OpenTofu and Terraform send no decision. The obstacle is left to {@link hasObstacle}.
+ *
+ * @param hasSameTriggers whether the handler has already run for its final triggers
  */
-function decideAtApply(context: ProviderContext, request: ApplyRequest): HandlerRun {
+function decideAtApply(
+  context: ProviderContext,
+  request: ApplyRequest,
+  hasSameTriggers: boolean,
+): HandlerRun {
   const { type, prior: before, planned: after, decision: planned } = request;
   const action = getRequestedAction(request);
   const runEvidence = collectRunEvidence(context, request, action);
-  const decision = { ...noChangeDecision, action, runEvidence } as const;
+  const requested = { ...noChangeDecision, action, runEvidence } as const;
+  const decision = hasSameTriggers ? markIdle(requested) : requested;
   // A step that has changed the host contrary to the plan still notifies its handlers.
   const isUnchanged =
     action === "create" &&
@@ -158,17 +174,22 @@ function infersFinalRun(context: ProviderContext, request: ApplyRequest): boolea
   return !isWithdrawn([], withdrawn, getFinalRunNeed(handler)!.claims);
 }
 
+/** @param unchanged the deleted instance of a handler that keeps its revision */
 async function recordAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
   hasNotRun: boolean,
+  unchanged?: Value,
 ): Promise<Pick<ApplyResponse, "state" | "private">> {
   const { planned } = request;
   const plain = plainObject(planned);
   const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
   return {
-    state: assignRevision(object, { onboarding: hasNotRun ? request.decision?.onboarding : undefined }),
+    state: assignRevision(object, {
+      kept: unchanged && getStringAt(unchanged, at("revision")),
+      onboarding: hasNotRun ? request.decision?.onboarding : undefined,
+    }),
     private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
   };
 }

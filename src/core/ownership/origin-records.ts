@@ -23,7 +23,7 @@ import { isAbandoned, type PrivateData } from "../stored/private-data.ts";
 import { listPathsAndParents } from "./created-directories.ts";
 import { findTwins } from "./get-ownership.ts";
 import { getOwnerRevision, type Owner } from "./host-owners.ts";
-import { listClaimsOnHost, type StepScope } from "./step-scope.ts";
+import { deleteOnceSaved, listClaimsOnHost, type StepScope } from "./step-scope.ts";
 
 /** The keys that a step inherits from the records on its host. */
 export interface RecordedOrigins {
@@ -107,11 +107,6 @@ export function findRecordedOrigins(
     keys: [...(isOwn ? [ownObject] : []), ...parts.map(getConfiguredKey), ...directories],
     ids: [...ids],
   };
-}
-
-/** Schedules the deletion of the records with the given IDs or runs. */
-export function deleteOnceSaved({ context: { walk }, session }: StepScope, keys: readonly string[]): void {
-  for (const key of keys) walk.savedRecords.getOrInsertComputed(session, () => new Set()).add(key);
 }
 
 /** Deletes the records whose keys the engine's state now lists. A host that cannot be reached keeps them. */

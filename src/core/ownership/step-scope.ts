@@ -102,3 +102,8 @@ export function recordPlannedInstance(
   // The stored origin does not describe the object at another address.
   recordInstance({ context, session: to, kind }, { prior, planned, data: noPrivateData, stage: "planned" });
 }
+
+/** Schedules the deletion of the change records with the given IDs or runs. */
+export function deleteOnceSaved({ context: { walk }, session }: StepScope, keys: readonly string[]): void {
+  for (const key of keys) walk.savedRecords.getOrInsertComputed(session, () => new Set()).add(key);
+}

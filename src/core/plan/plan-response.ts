@@ -23,6 +23,7 @@ import { withCover } from "../covers/pending-cover.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { leavesHostUnchanged } from "../guards/kind-safeguards.ts";
 import { findReasonNotToRun, isBeforeAction, planBeforeActionDeletion } from "../handlers/before-action.ts";
+import { isReplacedForTriggers } from "../handlers/unchanged-triggers.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
 import { lacksInheritedValue } from "../objects/object-peers.ts";
@@ -108,7 +109,7 @@ export async function buildPlanResponse(
   const ownPrivate =
     decision.action === "delete" && isBeforeAction(request.prior)
       ? planBeforeActionDeletion(context, request)
-      : withCover(kind, plannedPrivate(kind, request, outcome, checkResult), decision);
+      : withCover(kind, plannedPrivate(context, kind, request, outcome, checkResult), decision);
   const deletesData = applyDeletesData(kind, request.config, outcome, checkResult);
   const isIsolatedChange = decision.action !== "none" && isIsolated(context, kind, { ...request, planned });
   const isRestored =
@@ -296,22 +297,21 @@ export function withShownRemovals(
 }
 
 function plannedPrivate(
+  context: ProviderContext,
   kind: Kind,
-  { priorPrivate, unsettled }: PlanRequest,
+  request: PlanRequest,
   { decision, planned }: PlannedValuesAndAction,
   checkResult: PlanCheckResult,
 ): Uint8Array {
+  const { priorPrivate, unsettled } = request;
   if (decision.action === "delete") return privateDataForDelete(kind.schema, priorPrivate);
+  if (kind.role === "action") return planHandlerPrivate(context, kind, request, { decision, planned });
   // The apply must renew the revision after an interrupted update, even if it finds the host up to date.
-  if (decision.action === "update" && unsettled === true && kind.role === "step") {
+  if (decision.action === "update" && unsettled === true) {
     const data = { ...decodePrivate(kind.schema, priorPrivate), unsettled };
     return encodePlanned(kind.schema, data, decodePlanned(priorPrivate));
   }
   if (decision.action !== "create") return priorPrivate;
-  if (kind.role === "action") {
-    const creating = getRestoreName(planned);
-    return creating === undefined ? priorPrivate : updatePlanned(kind.schema, priorPrivate, { creating });
-  }
   const id = getFields(planned)?.get("id")?.data;
   return privateDataForCreate(
     kind.schema,
@@ -319,4 +319,18 @@ function plannedPrivate(
     typeof id === "string" ? id : undefined,
     checkResult.existedBefore,
   );
+}
+
+function planHandlerPrivate(
+  context: ProviderContext,
+  { schema }: Kind,
+  request: PlanRequest,
+  { decision, planned }: Pick<PlannedValuesAndAction, "decision" | "planned">,
+): Uint8Array {
+  const { priorPrivate } = request;
+  const creating = decision.action === "create" ? getRestoreName(planned) : undefined;
+  const isTriggered = isReplacedForTriggers(context, request, decision);
+  const wasTriggered = decodePlanned(priorPrivate).isTriggered === true;
+  if (creating === undefined && isTriggered === wasTriggered) return priorPrivate;
+  return updatePlanned(schema, priorPrivate, { ...(creating !== undefined && { creating }), isTriggered });
 }

@@ -1,5 +1,6 @@
 /** @module Compares the change records on a host with those that a stored instance accounts for (rule C19). */
 
+import { originSuffix } from "../../host/shell/change-records.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { isRevision } from "../../revision/revision.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -28,6 +29,19 @@ export const listRecordKeys = (stored: Value, known: KnownChangeRecords | undefi
     (key): key is string => typeof key === "string" && isRevision(key),
   );
 
+/** The key of the record that a run keeps on a host until the engine has saved its new steps. */
+export const unsavedCreateKey = "c".repeat(16);
+
+/** Returns the name of that record. With its suffix, it is deleted together with the run's records of created keys. */
+export const getUnsavedCreateName = ({ walk }: ProviderContext): string =>
+  `${unsavedCreateKey}.${unsavedCreateKey}.${walk.id}${originSuffix}`;
+
+/** Checks whether a killed run has changed the host for a new step, which may have had other settings then. */
+export const hasUnsavedCreate = (context: ProviderContext, session: ReadOnlySession): boolean =>
+  findChangeRecords(context, session, [unsavedCreateKey]).some(
+    (name) => name !== getUnsavedCreateName(context),
+  );
+
 /** Checks whether the host has a record of a change that a stored instance does not account for. */
 export function hasUnsavedChange(
   context: ProviderContext,
@@ -38,7 +52,7 @@ export function hasUnsavedChange(
   return (
     context.machines.getChangeRecords(session).size > 0 &&
     findChangeRecords(context, session, listRecordKeys(stored, known)).some(
-      (name) => !isKnownRecord(name, known),
+      (name) => !isKnownRecord(name, known) && !name.endsWith(context.walk.id),
     )
   );
 }

@@ -39,6 +39,8 @@ export interface PlannedPrivateData {
   readonly cover?: string | undefined;
   /** See `Decision.isHeld`. */
   readonly isHeld?: boolean;
+  /** Whether a handler is replaced only because of its triggers. See `unchanged-triggers.ts`. */
+  readonly isTriggered?: boolean;
 }
 
 /**
@@ -50,7 +52,7 @@ export function encodePlanned(
   data: PrivateData,
   planned: PlannedPrivateData,
 ): Uint8Array {
-  const { creating, begun, replaced, shown, successor, cover, isHeld } = planned;
+  const { creating, begun, replaced, shown, successor, cover, isHeld, isTriggered } = planned;
   return encodePrivateField({
     ...privateToJson(schema, data),
     ...(creating !== undefined && { creating }),
@@ -60,6 +62,7 @@ export function encodePlanned(
     ...(successor !== undefined && { successor }),
     ...(cover !== undefined && { cover }),
     ...(isHeld && { held: true }),
+    ...(isTriggered && { triggered: true }),
   });
 }
 
@@ -79,7 +82,8 @@ export const updatePlanned = (
 
 /** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
 export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
-  const { creating, begun, replaced, shown, successor, cover, held } = decodePrivateField(bytes) ?? {};
+  const { creating, begun, replaced, shown, successor, cover, held, triggered } =
+    decodePrivateField(bytes) ?? {};
   return {
     ...(typeof creating === "string" && { creating }),
     ...(begun === true && { begun }),
@@ -88,6 +92,7 @@ export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
     ...(isStringArray(successor) && { successor }),
     ...(typeof cover === "string" && { cover }),
     ...(held === true && { isHeld: true }),
+    ...(triggered === true && { isTriggered: true }),
   };
 }
 

@@ -38,7 +38,7 @@ import { confirmOnboarding } from "./confirm-onboarding.ts";
 import { destroyObject } from "./destroy-instance.ts";
 import { planEarlyUpdate } from "./disabled-instance.ts";
 import { precedesHandler } from "./pending-handlers.ts";
-import { postponeNotifications } from "./postponed-notifications.ts";
+import { postponeHandlers, postponeNotifications } from "./postponed-notifications.ts";
 import { findShardMigration } from "./request-restore.ts";
 import { evaluateRetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
@@ -194,6 +194,7 @@ export function handleApplyResponse(
   storeResponse(context, instanceApply, response, hasFailed);
   if (hasFailed) {
     if (response.isHostUntouched) context.invalidation.withdraw(instance);
+    else postponeHandlers(context, instance);
     emitFailure();
     if (ignoreErrors) ignoreFailure(context, instance, plan, problems);
     else failInstance(context, instance, problems);

@@ -7,23 +7,28 @@ import type { ApplyResponse } from "../../core/index.ts";
 import { markAsNotified } from "../../revision/handlers/markers.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
+import { getRevision, getSeenRevisions, getStoredRevision } from "../plan/idle-revisions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { type ApplyContext, storeInstance } from "./apply-context.ts";
 
 /** Marks the excluded handlers of a step that has just been applied as pending. */
 export function postponeNotifications(
   context: ApplyContext,
-  { resource, subject, existing }: PlannedInstance,
+  step: PlannedInstance,
   { state }: ApplyResponse,
 ): void {
-  const handlers = context.decided.excludedHandlers.get(subject.host);
-  if (handlers === undefined || getPath(state, at("applied"))?.data === false) return;
+  if (!context.decided.excludedHandlers.has(step.subject.host)) return;
+  if (getPath(state, at("applied"))?.data === false) return;
   const revision = getRevision(state)?.data;
-  const previous = existing && getRevision(existing.object)?.data;
-  if (revision === previous || context.idleRevisions.has(revision)) return;
-  for (const handler of handlers)
-    if (handler.loaded!.notifiers.includes(resource) && !getSeenRevisions(handler).has(previous))
+  if (revision === getStoredRevision(step) || context.idleRevisions.has(revision)) return;
+  postponeHandlers(context, step);
+}
+
+/** Does the same for a step that has changed its host, or has failed and may find nothing to do in the next apply. */
+export function postponeHandlers(context: ApplyContext, step: PlannedInstance): void {
+  const previous = getStoredRevision(step);
+  for (const handler of context.decided.excludedHandlers.get(step.subject.host) ?? [])
+    if (handler.loaded!.notifiers.includes(step.resource) && !getSeenRevisions(handler).has(previous))
       postpone(context, handler);
 }
 

@@ -97,16 +97,20 @@ async function recordWithoutRunning(
 
 /**
  * Records the revisions of a step whose change has done nothing on its host, so that they do not trigger a handler. A
- * step that the plan expected to work does trigger its handlers, because an earlier step must have made the change.
+ * step whose object the plan expected to change does trigger its handlers, because an earlier step must have made the change.
  */
 export function recordIdleRevisions(
-  { idleRevisions }: Pick<ApplyContext, "idleRevisions">,
+  { idleRevisions, shard }: Pick<ApplyContext, "idleRevisions" | "shard">,
   instance: PlannedInstance,
-  { state, idle }: ApplyResponse,
+  { state, idle, isHostUntouched }: ApplyResponse,
 ): void {
   const { decision, existing, subject } = instance;
   if (isNewSkippedHandler(instance)) idleRevisions.add(getRevision(state)?.data);
-  if (subject.role === "handler" || !isIdle(decision) || !leavesHandlersIdle(instance)) return;
+  // The plan has not confirmed this for a command, or for an object that an earlier step might have changed.
+  const isUnchangedCreate =
+    isHostUntouched === true && decision.action !== "replace" && !shard?.repeated.has(instance);
+  if (!isIdle(decision) && !isUnchangedCreate) return;
+  if (subject.role === "handler" || !leavesHandlersIdle(instance)) return;
   if (isUpToDate(decision) && !performedNoOperation(idle)) return;
   for (const object of [existing?.object, state]) idleRevisions.add(object && getRevision(object)?.data);
 }

@@ -51,9 +51,16 @@ for d in $c3x_private_dirs; do break; done
 for f in ${names}; do true >"$d/$f" || exit; done
 ${next}`);
 
-/** Returns a script that creates a record, and then deletes the records of other runs with the given keys. */
-export const writeChangeRecord = (name: string, replacedKeys: readonly string[]): Script =>
-  writeRecords([name], deleteByKey(replacedKeys, name.split(".")[2]!));
+/**
+ * Returns a script that creates a record, and then deletes the records of other runs with the given keys.
+ *
+ * @param others the names of further records to create
+ */
+export const writeChangeRecord = (
+  name: string,
+  replacedKeys: readonly string[],
+  others: readonly string[] = [],
+): Script => writeRecords([name, ...others], deleteByKey(replacedKeys, name.split(".")[2]!));
 
 /** Returns a script that deletes the records with the given keys, and their directory if it is then empty. */
 export const deleteChangeRecords = (keys: readonly string[]): Script =>

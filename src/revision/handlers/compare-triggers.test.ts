@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { Unknown } from "../../values/value.ts";
-import { areTriggersEquivalent } from "./compare-triggers.ts";
+import { areTriggersEquivalent, haveSameRevisions } from "./compare-triggers.ts";
 
 describe("areTriggersEquivalent", () => {
   test.each([
@@ -21,5 +21,34 @@ describe("areTriggersEquivalent", () => {
     [["aa", { "web1/a/b": "cc" }], ["aa", { "renamed/a/b": "cc" }], true],
   ])("%j and %j: %j", (before, after, same) => {
     expect(areTriggersEquivalent(before, after)).toBe(same);
+  });
+});
+
+describe("haveSameRevisions", () => {
+  const [a, b, adopted, renamed, skipped] = [..."abcd0"].map((digit) => digit.repeat(16)) as [
+    string,
+    string,
+    string,
+    string,
+    string,
+  ];
+  const earlier = new Map([
+    [adopted, undefined],
+    [renamed, a],
+  ]);
+  const getEarlier = (revision: string) => (earlier.has(revision) ? earlier.get(revision) : revision);
+
+  test.each([
+    ["a new order", [a, b], [{ "web1/x": b }, a], true],
+    ["a step without a change", [a], [a, adopted], true],
+    ["a skipped step", [a, skipped], [null, a], true],
+    ["a new name", [a], [renamed], true],
+    ["a new name of a step that the handler has not seen", [b], [b, renamed], false],
+    ["a change", [a], [a, b], false],
+    ["a removal", [a, b], [a], false],
+    ["a pending handler", [a, "pending"], [a], false],
+    ["other values", ["blue", "green"], ["green", "blue"], false],
+  ])("C15: compares the triggers after %s", (_, before, after, expected) => {
+    expect(haveSameRevisions(before, after, getEarlier)).toBe(expected);
   });
 });

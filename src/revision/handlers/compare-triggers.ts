@@ -1,5 +1,6 @@
 /** @module Compares the stored `triggers` of a handler with the planned ones (rules C7, C9). */
 
+import { isDeepStrictEqual } from "node:util";
 import { splitHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { Unknown } from "../../values/value.ts";
@@ -60,6 +61,24 @@ const listEntries = (entry: Plain): readonly Plain[] =>
   Array.isArray(entry) || isPlainObject(entry)
     ? Object.values(entry).flatMap(listEntries)
     : [entry].filter(hasRevision);
+
+/**
+ * Checks whether two `triggers` values consist of the same revisions, in any order. Any other value makes the result false,
+ * because its position or key can matter.
+ *
+ * @param getEarlier returns the revision that an entry of `after` continues, or undefined if the entry does not count
+ */
+export function haveSameRevisions(
+  before: Plain,
+  after: Plain,
+  getEarlier: (revision: string) => unknown,
+): boolean {
+  const old = listEntries(before);
+  const now = listEntries(after);
+  if (!now.every((entry): entry is string => typeof entry === "string" && isRevision(entry))) return false;
+  const earlier = now.map(getEarlier).filter((one) => one !== undefined && one !== skippedRevision);
+  return isDeepStrictEqual(old.toSorted(), earlier.toSorted());
+}
 
 const countSkipped = (entry: Plain): number =>
   Array.isArray(entry) || isPlainObject(entry)

@@ -1,6 +1,6 @@
 /**
  * @module Passes the plan of OpenTofu or Terraform to `reviewPlan`, and the verdicts to the provider. Handlers are never
- * marked as idle, because these engines run every planned handler.
+ * marked as idle, because only the apply of these engines can skip one (rule C15).
  */
 import {
   type Change,

@@ -71,7 +71,7 @@ export const commandStepSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "A regular expression (RE2 syntax) that determines whether rerunning the command counts as a change. If the standard output does not match, the step's `revision` attribute stays the same and no handlers are notified. With OpenTofu or Terraform as the engine, handlers that appear in the plan run regardless. By default, every run counts as a change, and so does a run that prints more than 16 MiB.",
+      "A regular expression (RE2 syntax) that determines whether rerunning the command counts as a change. If the standard output does not match, the step's `revision` attribute stays the same and no handlers are notified. By default, every run counts as a change, and so does a run that prints more than 16 MiB.",
     check: checkRegexp,
   }),
   stderr_warning: string({
