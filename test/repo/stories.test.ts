@@ -85,3 +85,15 @@ test("a host is wrong if a file is missing, outdated or left over", () => {
   expect(judgeHost(site, [withSite(2)])).toHaveLength(1);
   expect(judgeHost({ ...site, "/etc/shop": "40755 0:0 \n" }, [withSite(1)])).toHaveLength(1);
 });
+
+test.each([
+  [["command", "reload"], undefined],
+  [["reload"], "needless restart"],
+  [["command"], "lost handler"],
+])("the verdict for the events %j after a new guarded command is %s", (events, verdict) => {
+  const after = withSite(1);
+  const command: Step = { kind: "command", name: "setup", service: "gateway", guard: "creates", version: 1 };
+  after.circuits[0]!.members.push({ ...command, notify: "reload" });
+  const status = { name: "gateway", isRunning: true, loaded: ["site 1", "unit 1"], events };
+  expect(judgeService(status, [withSite(1), after])[0]?.verdict).toBe(verdict);
+});

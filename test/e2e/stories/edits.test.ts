@@ -7,7 +7,7 @@ describeLab("generated edits", () => {
   test("leave the host like a fresh one, and restart only services whose files changed", {
     timeout: 400_000,
   }, async () => {
-    const { status, stdout, stderr } = await runHarness("stories/edits", ["--seed=81", "--count=10"]);
+    const { status, stdout, stderr } = await runHarness("stories/edits", ["--seed=7", "--count=10"]);
     expect(stdout + stderr).toMatch(/^0 of 10 edits failed/m);
     expect(status, stdout).toBe(0);
   });

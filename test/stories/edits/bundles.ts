@@ -37,6 +37,15 @@ export function createFile(random: Random, service: string): Step {
   });
 }
 
+export function createCommand(random: Random, service: string): Step {
+  return createStep(random, "command", service, {
+    file: random.name("done"),
+    notify: pickAction(random),
+    guard: random.chance(50) ? "creates" : "unless",
+    isPresent: random.chance(60),
+  });
+}
+
 /** Wraps members in a module. If they all notify the same handler, the call sometimes does so in their place. */
 export function createModule(random: Random, members: Member[], prefix = "group"): Module {
   const name = random.name(prefix);

@@ -20,11 +20,11 @@ interface Block {
 }
 
 export interface Step extends Block {
-  kind: "package" | "user" | "directory" | "file" | "systemd_unit" | "service";
+  kind: "package" | "user" | "directory" | "file" | "systemd_unit" | "service" | "command";
   service: string;
-  /** The number that the content of a file or unit, or the comment of a user, contains. */
+  /** The number that the content of a file or unit, the comment of a user, or the trigger of a command contains. */
   version: number;
-  /** The name of a file in the service's `conf.d`, without the suffix. */
+  /** The name of a file in the service's `conf.d`, without the suffix, or of the file that a command creates. */
   file?: string;
   mode?: string;
   /** Whether a user or package has the default `on_remove`, which keeps it. */
@@ -33,6 +33,12 @@ export interface Step extends Block {
   hasServiceStep?: boolean;
   /** Whether the step notifies the exposed handler of a module in its circuit, if there is one. */
   prefersExposed?: boolean;
+  /** The run condition of a command. */
+  guard?: "creates" | "unless";
+  /** Whether the host already has the file, or the result of the command, when the step is added. */
+  isPresent?: boolean;
+  /** Whether the content of a file uses the result of a `read_file` step, which does not alter it. */
+  usesRead?: boolean;
 }
 
 export interface Handler {
@@ -62,6 +68,8 @@ export interface Configuration {
   circuits: Circuit[];
   /** Whether the second circuit has a `depends_on` under the embedded engine. Under the others, it always has. */
   hasDependsOn: boolean;
+  /** The version of the keys that the hosts exchange in a last circuit, `mesh`. Without it, that circuit does not exist. */
+  keyVersion?: number;
 }
 
 /** A step for one key of its own `for_each` and of its module's. Its `service` and `file` contain no placeholder. */
@@ -83,7 +91,7 @@ interface Expansion {
 }
 
 /** Expands the modules and `for_each` arguments. The addresses are those of the compiled resources on `web1`. */
-export function expand({ circuits }: Configuration): Expansion {
+export function expand({ circuits, keyVersion }: Configuration): Expansion {
   const steps: Instance[] = [];
   const handlers: Expansion["handlers"][number][] = [];
   type Context = {
@@ -131,8 +139,21 @@ export function expand({ circuits }: Configuration): Expansion {
       });
   }
 
-  for (const circuit of circuits) visit(circuit, { path: "", scopes: [], isEnabled: true });
+  const mesh = keyVersion === undefined ? [] : [describeMesh(keyVersion)];
+  for (const circuit of [...circuits, ...mesh]) visit(circuit, { path: "", scopes: [], isEnabled: true });
   return { steps, handlers };
+}
+
+/** Describes the effect of the circuit `mesh` on `web1`. */
+function describeMesh(version: number): Circuit {
+  const service = vendorService;
+  return {
+    id: "mesh",
+    members: [
+      { kind: "file", name: "peers", service, file: "peers", mode: "0644", version, notify: "reload" },
+    ],
+    handlers: [{ id: "reload", name: "reload", service, action: "reload" }],
+  };
 }
 
 /** Lists circuits with the modules that they call at any depth. */

@@ -1,5 +1,13 @@
 /** @module Defines the edits that people make to a configuration. */
-import { bundleServices, createBundle, createFile, createModule, createSite, keys } from "./bundles.ts";
+import {
+  bundleServices,
+  createBundle,
+  createCommand,
+  createFile,
+  createModule,
+  createSite,
+  keys,
+} from "./bundles.ts";
 import {
   type Circuit,
   type Configuration,
@@ -7,6 +15,7 @@ import {
   listCircuits,
   listSteps,
   type Member,
+  type Step,
   vendorService,
 } from "./configuration.ts";
 import type { Random } from "./random.ts";
@@ -15,7 +24,7 @@ import type { Random } from "./random.ts";
  * Changes a configuration in place and describes the change, or returns undefined if it has nothing to change. The
  * result need not be reasonable, and its handlers need not be complete.
  */
-type Edit = (random: Random, configuration: Configuration) => string | undefined;
+export type Edit = (random: Random, configuration: Configuration) => string | undefined;
 
 /** A member with the circuit that contains it. */
 type Place = readonly [member: Member, circuit: Circuit];
@@ -68,13 +77,49 @@ const change = editMember((random, [step]) => {
   return `change ${setting ? `the ${setting} of ` : ""}${step.name}`;
 });
 
-const add: Edit = (random, configuration) => {
-  const services = [vendorService, ...expand(configuration).steps.map(({ service }) => service)];
-  const circuit = random.pick(listCircuits(configuration.circuits))!;
-  const service = random.pick([...services, ...circuit.members.flatMap((member) => member.service ?? [])])!;
-  const member = random.pick([createFile, createSite])!(random, service);
-  insert(random, circuit, [member]);
-  return `add ${member.name} to ${circuit.id}`;
+/** Defines an edit that adds a member for one of the services. */
+const addMember =
+  (create: (random: Random, service: string) => Member): Edit =>
+  (random, configuration) => {
+    const services = [vendorService, ...expand(configuration).steps.map(({ service }) => service)];
+    const circuit = random.pick(listCircuits(configuration.circuits))!;
+    const service = random.pick([...services, ...circuit.members.flatMap((member) => member.service ?? [])])!;
+    const member = create(random, service);
+    insert(random, circuit, [member]);
+    return `add ${member.name} to ${circuit.id}`;
+  };
+
+const add = addMember((random, service) => random.pick([createFile, createSite])!(random, service));
+
+/** Defines an edit that adds a step next to one with a handler, so that the handler has already run. */
+const addSibling = (verb: string, create: (random: Random, service: string) => Step): Edit =>
+  editMember((random, [{ kind, service, notify }, circuit]) => {
+    if (kind === "module" || notify === undefined) return undefined;
+    const step = create(random, service);
+    insert(random, circuit, [{ ...step, notify }]);
+    return `${verb} ${step.name} in ${circuit.id}`;
+  });
+
+const adoptFile = addSibling("adopt", (random, service) => ({
+  ...createFile(random, service),
+  isPresent: true,
+}));
+
+const changeTrigger = editMember((_, [step]) => {
+  if (step.kind !== "command") return undefined;
+  step.version++;
+  return `change the trigger of ${step.name}`;
+});
+
+const toggleRead = editMember((_, [step]) => {
+  if (step.kind !== "file") return undefined;
+  step.usesRead = !step.usesRead;
+  return `${step.usesRead ? "add" : "remove"} the read of ${step.name}`;
+});
+
+const rotateKeys: Edit = (_, configuration) => {
+  configuration.keyVersion = (configuration.keyVersion ?? 0) + 1;
+  return `exchange version ${configuration.keyVersion} of the keys`;
 };
 
 const addBundle: Edit = (random, { circuits }) => {
@@ -153,7 +198,12 @@ const move = editMember((random, place, configuration) => {
 const isDisabled = (member: Member): boolean => member.when === false;
 const setWhen = (when: boolean) => (place: Place) => void Object.assign(place[0], { when });
 
-const weighted: readonly (readonly [weight: number, edit: Edit])[] = [
+/** Repeats each edit according to its weight. */
+const repeat = (weighted: readonly (readonly [weight: number, edit: Edit])[]): readonly Edit[] =>
+  weighted.flatMap(([weight, edit]) => Array(weight).fill(edit));
+
+/** The edits that need nothing but a clean host. */
+export const basicEdits = repeat([
   [4, change],
   [2, add],
   [1, addBundle],
@@ -170,7 +220,17 @@ const weighted: readonly (readonly [weight: number, edit: Edit])[] = [
   [1, extractModule],
   [1, inlineModule],
   [2, move],
-];
+]);
 
-/** The edits, each repeated according to its weight. */
-export const edits: readonly Edit[] = weighted.flatMap(([weight, edit]) => Array(weight).fill(edit));
+/** These edits also have guarded commands, adopted files, reads, and keys from a second host. */
+export const allEdits = [
+  ...basicEdits,
+  ...repeat([
+    [1, addMember(createCommand)],
+    [5, addSibling("guard", createCommand)],
+    [4, changeTrigger],
+    [4, adoptFile],
+    [4, toggleRead],
+    [3, rotateKeys],
+  ]),
+];

@@ -22,6 +22,7 @@ export function describeObjects(step: Instance): Readonly<Record<string, string>
     case "systemd_unit":
       return { [unit]: `100644 0:0 \n${renderUnit(service, version)}`, ...link };
     case "service":
+    case "command":
       return {};
   }
 }

@@ -9,7 +9,7 @@ import {
   moduleKey,
   vendorService,
 } from "./configuration.ts";
-import { edits } from "./edits.ts";
+import { basicEdits, type Edit } from "./edits.ts";
 import { describeFreshHost } from "./fresh-host.ts";
 import { isReasonable } from "./is-reasonable.ts";
 import { createRandom, type Random } from "./random.ts";
@@ -54,7 +54,7 @@ function generateStart(random: Random): Configuration {
   }
 }
 
-function generateEdit(random: Random, before: Configuration): Apply {
+function generateEdit(random: Random, edits: readonly Edit[], before: Configuration): Apply {
   for (;;) {
     // An edit gets several attempts, or the edits that are rarely reasonable would hardly occur.
     const edit = random.pick(edits)!;
@@ -68,28 +68,28 @@ function generateEdit(random: Random, before: Configuration): Apply {
   }
 }
 
-function generateRound(random: Random, before: Configuration): Round {
-  let apply = generateEdit(random, before);
+function generateRound(random: Random, edits: readonly Edit[], before: Configuration): Round {
+  let apply = generateEdit(random, edits, before);
   if (random.chance(30)) {
-    const { description, configuration } = generateEdit(random, apply.configuration);
+    const { description, configuration } = generateEdit(random, edits, apply.configuration);
     apply = { description: `${apply.description} and ${description}`, configuration };
   }
   const changesHost = !isDeepStrictEqual(describeFreshHost(before), describeFreshHost(apply.configuration));
   if (!changesHost || !random.chance(30)) return [apply];
   const next = random.chance(50)
-    ? generateEdit(random, apply.configuration)
+    ? generateEdit(random, edits, apply.configuration)
     : { description: "apply again", configuration: apply.configuration };
   return [{ ...apply, fault: random.chance(60) ? "handler" : "outage" }, next];
 }
 
 /** Generates sequences with `count` rounds in total. A larger count extends the sequences of a smaller one. */
-export function generateSequences(count: number, seed: number): readonly Sequence[] {
+export function generateSequences(count: number, seed: number, edits = basicEdits): readonly Sequence[] {
   return Array.from({ length: Math.ceil(count / roundsPerSequence) }, (_, index) => {
     const random = createRandom(seed * 1000 + index);
     const start = generateStart(random);
     const rounds: Round[] = [];
     while (rounds.length < Math.min(roundsPerSequence, count - index * roundsPerSequence))
-      rounds.push(generateRound(random, rounds.at(-1)?.at(-1)?.configuration ?? start));
+      rounds.push(generateRound(random, edits, rounds.at(-1)?.at(-1)?.configuration ?? start));
     return { start, rounds };
   });
 }

@@ -23,6 +23,7 @@ const prerequisites: Readonly<Record<Step["kind"], readonly Step["kind"][]>> = {
   file: ["directory"],
   systemd_unit: ["user", "directory"],
   service: ["systemd_unit"],
+  command: ["directory"],
 };
 
 export function isReasonable(configuration: Configuration): boolean {

@@ -1,7 +1,8 @@
 /** @module The oracle, which compares the host after an edit with a fresh one. */
 import { isDeepStrictEqual } from "node:util";
 import type { Snapshot } from "../oracle/snapshot.ts";
-import { type Configuration, expand, vendorService } from "./configuration.ts";
+import { type Configuration, expand, type Instance, vendorService } from "./configuration.ts";
+import type { EngineName } from "./engines.ts";
 import { describeFreshHost, describeObjects, describeService } from "./fresh-host.ts";
 import { packageName, type ServiceStatus } from "./services.ts";
 
@@ -64,6 +65,13 @@ export function judgeHost(snapshot: Snapshot, history: readonly Configuration[])
     }));
 }
 
+/** The circumstances of an edit. */
+interface Circumstances {
+  readonly engine: EngineName;
+  /** The steps whose files the host already had. */
+  readonly planted: readonly Instance[];
+}
+
 /**
  * Checks that a service runs with the current files, and was left alone if they did not change.
  * @param configurations the configuration before the edit, followed by those that the edit applied
@@ -71,6 +79,7 @@ export function judgeHost(snapshot: Snapshot, history: readonly Configuration[])
 export function judgeService(
   { name, isRunning, loaded, events }: ServiceStatus,
   configurations: readonly Configuration[],
+  { engine, planted }: Circumstances = { engine: "embedded", planted: [] },
 ): readonly Finding[] {
   const states = configurations.map((configuration) => ({
     ...describeService(configuration, name),
@@ -89,25 +98,59 @@ export function judgeService(
     const detail = `${name} has loaded [${loaded.join(", ")}], not [${lines.join(", ")}]`;
     return [{ verdict: "lost handler", detail }];
   }
+  if (events.at(-1) === "command" && !wasReleased && transitions.length === 1)
+    return [{ verdict: "lost handler", detail: `${name} logged nothing after a command` }];
+
+  const present = Object.assign(
+    {},
+    ...planted.filter(({ service }) => service === name).map(describeObjects),
+  );
   const hasReason = transitions.some(
     ({ before, after }) =>
-      !isDeepStrictEqual(before.inputs, after.inputs) ||
-      hasNewNotify(name, before.configuration, after.configuration),
+      !isDeepStrictEqual({ ...before.inputs, ...present }, after.inputs) ||
+      losesCommand(name, before.configuration, after.configuration) ||
+      hasNewNotify(name, before.configuration, after.configuration, engine),
   );
-  if (events.length === 0 || hasReason) return [];
+  // An external engine deletes its handlers before the steps, so any failure leaves them pending.
+  const mayBePending = engine !== "embedded" && transitions.length > 1;
+  if (events.length === 0 || events.includes("command") || hasReason || mayBePending) return [];
   return [{ verdict: "needless restart", detail: `${name} logged ${events.join(", ")}` }];
 }
 
-/** Checks whether the step of an object newly notifies an action of the service, or a handler that already existed. */
-function hasNewNotify(service: string, before: Configuration, after: Configuration): boolean {
-  const { steps, handlers } = expand(before);
-  return expand(after).steps.some((step) => {
+/** Checks whether a command that notifies the service is removed or disabled. */
+function losesCommand(service: string, before: Configuration, after: Configuration): boolean {
+  const listCommands = (configuration: Configuration) =>
+    new Set(
+      expand(configuration)
+        .steps.filter((step) => step.kind === "command" && step.service === service && step.isEnabled)
+        .map(({ object }) => object),
+    );
+  return !listCommands(before).isSubsetOf(listCommands(after));
+}
+
+/**
+ * Checks whether a handler of the service is new, or an applied step newly notifies it. Only the embedded engine lets a
+ * handler take over from an equal one, and the harness writes `moved` blocks only for plain OpenTofu.
+ */
+function hasNewNotify(
+  service: string,
+  before: Configuration,
+  after: Configuration,
+  engine: EngineName,
+): boolean {
+  const old = expand(before);
+  const now = expand(after);
+  const isNew = (id: string) => !old.handlers.some((handler) => handler.id === id);
+  const isRenamed = (id: string) =>
+    now.handlers.some((one) => one.id === id && !old.handlers.some(({ address }) => address === one.address));
+  return now.steps.some((step) => {
     if (step.service !== service || step.target === undefined) return false;
     const { id } = step.target;
-    const old = steps.find(({ object }) => object === step.object);
-    return (
-      old?.notify !== step.notify || (old?.target?.id !== id && handlers.some((handler) => handler.id === id))
-    );
+    if (engine === "tofu" && isRenamed(id)) return true;
+    const previous = old.steps.find(({ object }) => object === step.object);
+    if (previous === undefined) return isNew(id);
+    if (previous.notify !== step.notify) return true;
+    return previous.target?.id !== id && (engine !== "embedded" || !isNew(id));
   });
 }
 

@@ -3,8 +3,10 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import type { LabHost } from "../../support/lab/host.ts";
 import type { Stage } from "../stage.ts";
 import { withStage } from "../with-stage.ts";
+import { allEdits } from "./edits.ts";
 import { type Engine, engineNames, openEngine } from "./engines.ts";
 import { generateSequences, type Round, type Sequence } from "./generate.ts";
 import { type Finding, type Verdict, verdicts } from "./judge.ts";
@@ -30,10 +32,9 @@ const damaging: readonly Verdict[] = [
   "non-empty next plan",
   "refused",
 ];
-const isFailure = (verdict: Verdict): boolean =>
-  engineName === "embedded"
-    ? verdict !== "ok"
-    : damaging.includes(verdict) && verdict !== "non-empty next plan" && verdict !== "refused";
+const accepted: readonly Verdict[] =
+  engineName === "embedded" ? ["ok"] : ["ok", "non-empty next plan", "refused"];
+const isFailure = (verdict: Verdict): boolean => !accepted.includes(verdict);
 
 /** Returns the rounds from `first` up to `end`, with the configuration that precedes them. */
 const slice = ({ start, rounds }: Sequence, first: number, end?: number): Sequence => ({
@@ -44,7 +45,7 @@ const slice = ({ start, rounds }: Sequence, first: number, end?: number): Sequen
 function selectSequences(): readonly (readonly [name: string, sequence: Sequence])[] {
   const seed = Number(options.seed ?? 1);
   if (files.length === 0)
-    return generateSequences(Number(options.count ?? 20), seed).map((sequence, index) => [
+    return generateSequences(Number(options.count ?? 20), seed, allEdits).map((sequence, index) => [
       `${engineName}-${seed}-${index}`,
       sequence,
     ]);
@@ -56,6 +57,7 @@ function selectSequences(): readonly (readonly [name: string, sequence: Sequence
 }
 
 const results = { edits: [] as Verdict[], "first applies": [] as Verdict[] };
+const totals = { restarts: 0, rows: 0 };
 
 /** Prints the result of a round, and saves it unless it is `ok`. The last round of `played` is the one to report. */
 function report(name: string, findings: readonly Finding[], played: Sequence, session: Session): Verdict {
@@ -64,6 +66,7 @@ function report(name: string, findings: readonly Finding[], played: Sequence, se
   const summary = round?.map(({ description, fault }) => description + (fault ? ` (fault: ${fault})` : ""));
   print(`${name}: ${summary?.join(", then ") ?? "first apply"}: ${verdict}${detail && `: ${detail}`}`);
   results[round ? "edits" : "first applies"].push(verdict);
+  totals.restarts += findings.filter((finding) => finding.verdict === "needless restart").length;
   if (verdict === "ok") return verdict;
   writeFileSync(join(out, `${name}.json`), `${JSON.stringify(played)}\n`);
   writeFileSync(join(out, `${name}.txt`), session.transcript());
@@ -74,14 +77,14 @@ function report(name: string, findings: readonly Finding[], played: Sequence, se
 async function runSequence(
   name: string,
   sequence: Sequence,
-  stage: Stage,
+  [stage, peer]: readonly [Stage, LabHost],
   engine: Engine,
   signal: AbortSignal,
 ) {
   let next = 0;
   do {
     const first = next;
-    const session = await startSession(stage, engine);
+    const session = await startSession(stage, peer, engine);
     // The signal also interrupts the CLI, so the result of the current round is meaningless.
     const play = (round: Round) => session.play(round).finally(() => signal.throwIfAborted());
     const played = slice(sequence, first, first);
@@ -95,21 +98,29 @@ async function runSequence(
       const findings = await play(sequence.rounds[next++]!);
       verdict = report(`${name}-${next}`, findings, slice(sequence, first, next), session);
     }
+    totals.rows += session.countUnneeded();
     writeFileSync(join(out, `${name}-${first}-all.txt`), session.transcript());
   } while (next < sequence.rounds.length);
 }
 
 const sequences = selectSequences();
 mkdirSync(out, { recursive: true });
-void withStage(async (stage, signal) => {
-  const engine = openEngine(engineName, product);
-  for (const [name, sequence] of sequences) await runSequence(name, sequence, stage, engine, signal);
-  for (const [subject, found] of Object.entries(results)) {
-    const counts = verdicts
-      .filter((verdict) => found.includes(verdict))
-      .map((verdict) => `${verdict}: ${found.filter((other) => other === verdict).length}`);
-    print(`${found.filter(isFailure).length} of ${found.length} ${subject} failed (${counts.join(", ")}).`);
-  }
-  print(`The transcripts are in ${out}.`);
-  process.exitCode = Object.values(results).flat().some(isFailure) ? 1 : 0;
-});
+void withStage(
+  async (stage, signal, [peer]) => {
+    const engine = openEngine(engineName, product);
+    for (const [name, sequence] of sequences)
+      await runSequence(name, sequence, [stage, peer!], engine, signal);
+    for (const [subject, found] of Object.entries(results)) {
+      const counts = verdicts
+        .filter((verdict) => found.includes(verdict))
+        .map((verdict) => `${verdict}: ${found.filter((other) => other === verdict).length}`);
+      print(`${found.filter(isFailure).length} of ${found.length} ${subject} failed (${counts.join(", ")}).`);
+    }
+    // Plain OpenTofu does not report the changes that were not needed.
+    const rows = engineName === "plain" ? "" : ` Planned changes that were not needed: ${totals.rows}.`;
+    print(`Needless restarts: ${totals.restarts}.${rows}`);
+    print(`The transcripts are in ${out}.`);
+    process.exitCode = Object.values(results).flat().some(isFailure) ? 1 : 0;
+  },
+  ["web2"],
+);

@@ -13,7 +13,7 @@ import {
   vendorService,
 } from "./configuration.ts";
 import type { EngineName } from "./engines.ts";
-import { packageName, renderUnit } from "./services.ts";
+import { newlineFile, packageName, renderUnit, resultDirectory } from "./services.ts";
 
 /** Renders a block. Lines that are not strings are omitted. */
 export function renderBlock(header: string, lines: readonly unknown[]): string {
@@ -25,7 +25,7 @@ export const renderSettings = (settings: object): readonly string[] =>
   Object.entries(settings).map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
 
 /** Returns the settings of a circuit that runs on the hosts of the stages. */
-export function renderLogin(...stages: readonly Stage[]): readonly string[] {
+export function renderLogin(...stages: readonly Pick<Stage, "host" | "keyFile">[]): readonly string[] {
   const hosts = stages.map(
     ({ host }) => `${host.name} = { address = "${host.address}", host_key = "${host.hostKey}" }`,
   );
@@ -40,6 +40,7 @@ function getSettings({ kind, service, version, mode, ...step }: Step): object {
   const removal = step.isKept ? {} : { on_remove: "delete" };
   const running = { running: true, ...(service !== vendorService && { enabled: true }) };
   const file = `${step.file}${step.keys ? `-\${each.key}` : ""}`;
+  const newline = step.usesRead ? `\${step.${step.name}_input.content}` : "\n";
   switch (kind) {
     case "package":
       return { name: packageName, update_cache: false, ...removal };
@@ -48,7 +49,20 @@ function getSettings({ kind, service, version, mode, ...step }: Step): object {
     case "directory":
       return { path: `/etc/${service}/conf.d`, group: service, mode };
     case "file":
-      return { path: `/etc/${service}/conf.d/${file}.conf`, content: `${file} ${version}\n`, mode };
+      return {
+        path: `/etc/${service}/conf.d/${file}.conf`,
+        content: `${file} ${version}${newline}`,
+        mode,
+        ...(step.isPresent && removal),
+      };
+    case "command": {
+      const result = step.isPresent ? newlineFile : `${resultDirectory}/${service}-${file}`;
+      return {
+        run: `echo ${service} command >>/run/edits/log; touch ${result}`,
+        ...(step.guard === "creates" ? { creates: result } : { unless: `test -e ${result}` }),
+        triggers: { version },
+      };
+    }
     case "systemd_unit":
       return {
         name: `${service}.service`,
@@ -58,6 +72,32 @@ function getSettings({ kind, service, version, mode, ...step }: Step): object {
     case "service":
       return { name: service, ...running };
   }
+}
+
+/** Renders the step whose result the content of a file uses. */
+const renderRead = ({ name }: Step): string =>
+  renderBlock(`step "${name}_input"`, [renderBlock("read_file", renderSettings({ path: newlineFile }))]);
+
+/**
+ * Renders the circuit in which each host creates and reads a key, and `web1` writes a file from the keys of all hosts.
+ * @param settings the lines that it starts with
+ */
+export function renderMesh({ circuits, keyVersion }: Configuration, settings: readonly string[]): string {
+  const path = `/run/edits-key-${keyVersion}`;
+  const step = (name: string, kind: string, own: object, ...lines: readonly string[]) =>
+    renderBlock(`step "${name}"`, [...lines, renderBlock(kind, renderSettings(own))]);
+  const content = "peers ${max([for key in circuit.mesh.steps.public_key : tonumber(key.content)]...)}\n";
+  const peers = { path: `/etc/${vendorService}/conf.d/peers.conf`, content, mode: "0644" };
+  return `${renderBlock('circuit "mesh"', [
+    ...settings,
+    `depends_on = [${circuits.map(({ id }) => `circuit.${id}`).join(", ")}]`,
+    step("key", "command", { run: `printf ${keyVersion} >${path}`, creates: path }),
+    step("public_key", "read_file", { path }),
+    step("peers", "file", peers, 'when = host.name == "web1"', "notify = [handler.reload]"),
+    renderBlock('handler "reload"', [
+      renderBlock("service", renderSettings({ name: vendorService, action: "reload" })),
+    ]),
+  ])}\n`;
 }
 
 /** The properties that a module inherits from its callers. */
@@ -127,7 +167,10 @@ export function renderFiles(
     }
     return `${renderBlock(`circuit "${circuit.id}"`, [
       ...header,
-      ...circuit.members.map((member) => renderMember(member, circuit, context)),
+      ...circuit.members.flatMap((member) => [
+        member.kind === "file" && member.usesRead && renderRead(member),
+        renderMember(member, circuit, context),
+      ]),
       ...circuit.handlers.map((handler) => renderHandler(handler, context)),
     ])}\n`;
   }

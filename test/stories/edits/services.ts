@@ -7,6 +7,12 @@ import type { Fault } from "./generate.ts";
 
 export const packageName = "conn3x-lib";
 
+/** A file with one line break. Steps read it, and it is the result of the commands that never have to run. */
+export const newlineFile = "/usr/local/bin/newline";
+
+/** The directory in which commands create their results. Snapshots do not include it. */
+export const resultDirectory = "/run/edits-results";
+
 const allServices = [
   ...new Set(bundleServices.flatMap((service) => keys.map((key) => service.replace(moduleKey, key)))),
 ];
@@ -45,9 +51,10 @@ export const servicesTheme: Theme = {
   prepare: `mkdir -p /etc/${vendorService}/conf.d
 cat >/usr/local/bin/record <<'END'\n${recorder}END
 chmod 755 /usr/local/bin/record
+echo >${newlineFile}
 cat >/lib/systemd/system/${vendorService}.service <<'END'\n${renderUnit(vendorService, 1, "root")}END`,
   restore: `systemctl stop ${allServices.join(" ")}; systemctl daemon-reload; systemctl reset-failed
-rm -rf /run/edits /var/lib/conn3x-changes* /var/tmp/conn3x-changes*; mkdir /run/edits
+rm -rf /run/edits* /var/lib/conn3x-changes* /var/tmp/conn3x-changes*; mkdir /run/edits ${resultDirectory}
 systemctl start ${vendorService}; : >/run/edits/log`,
   probe: `getent passwd ${allServices.join(" ")} | awk -F: '{ print "user:" $1, $5 }'
 getent group ${allServices.join(" ")} | awk -F: '{ print "group:" $1, $3 }'
@@ -65,7 +72,7 @@ export interface ServiceStatus {
   readonly isRunning: boolean;
   /** The sorted lines of the files that the service has loaded, including `unit VERSION`. */
   readonly loaded: readonly string[];
-  /** The starts and reloads since the last call of {@link readServices}. */
+  /** The starts, reloads and commands since the last call of {@link readServices}. */
   readonly events: readonly string[];
 }
 
