@@ -142,6 +142,7 @@ export {
   type EphemeralResourceProvider,
   ephemeralResourceSchemas,
 } from "./ephemeral/ephemeral-resource-provider.ts";
+export { hasTentativeResult } from "./read/plan-live-read.ts";
 export { isLiveReadType } from "./read/is-live-read-type.ts";
 export {
   declaresAbsence,

@@ -152,6 +152,8 @@ export interface PlanRequest {
    * the plan without planning the instance again. Defaults to false.
    */
   readonly mayInherit?: boolean;
+  /** Whether the refresh has failed to read the prior object. Only the embedded engine reports it. */
+  readonly isUnreached?: boolean;
   /** Whether a step on another host may run first. Errors that it could resolve are then returned as deferred errors. */
   readonly followsOtherHosts?: boolean;
   /** The objects on the host that the run deletes, but has not planned yet. Only a read gets more than the mounts. */
@@ -383,6 +385,8 @@ export interface ApplyResponse {
    * It is also set if a new step has no change to notify its handlers of (rule C15).
    */
   readonly isHostUntouched?: boolean;
+  /** Whether a read has returned another result than its plan. Only the embedded engine gets such a result (rule L2). */
+  readonly hasOutdatedPlan?: true;
 }
 
 /**

@@ -170,7 +170,7 @@ function decideCreate(
   const decision: Decision =
     prior === undefined
       ? { ...noChangeDecision, action: "create", reasons: [{ kind: "create" }] }
-      : { ...noChangeDecision, action: "update", reasons: [{ kind: "config", paths: [at("when")] }] };
+      : { ...noChangeDecision, action: "update", reasons: explainEdits([at("when")], planned) };
   return { planned: objectOfSchema(kind.schema, planned), diagnostics, decision };
 }
 
@@ -199,9 +199,17 @@ function decideSkipped(
       : {
           ...noChangeDecision,
           action: "update",
-          reasons: [{ kind: "config", paths: wasSkipped(stored) ? paths : [at("when")] }],
+          reasons: wasSkipped(stored)
+            ? explainEdits(paths, planned)
+            : [{ kind: "config", paths: [at("when")] }],
         };
   return { planned: objectOfSchema(schema, planned), diagnostics: [], decision };
+}
+
+/** Returns the reason for updating an instance that was skipped. An unknown value is not an edit. */
+function explainEdits(paths: readonly Path[], planned: ResourceAttributesAndBlocks): readonly Reason[] {
+  const edited = paths.filter((path) => isWhollyKnown(planned.get(getRootName(path))!));
+  return [edited.length > 0 ? { kind: "config", paths: edited } : { kind: "unknown_input", paths }];
 }
 
 function decideExisting(

@@ -37,6 +37,7 @@ const privateData: Required<PrivateData> = {
   machine: { id: "", hostKey: "" },
   loginFiles: "",
   unread: true,
+  hasSource: true,
   removalCause: "host_gone",
   kept: [[]],
   readAt: "",

@@ -285,6 +285,35 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     },
   );
 
+  test.for(["driven", "plain"] as const)(
+    "%s: keeps exchanged keys known after other commands, and never writes an outdated one",
+    async (runner) => {
+      const { apply, read, write, path, expectEmptyPlan } = openProject(engine, runner);
+      const own = "${local.root}/${host.name}";
+      const keys = 'join("", [for one in circuit.web.steps.public : one.stdout])';
+      const text = (run: string, copy = "peers") =>
+        circuit(
+          step("key", "command", `run = "echo \${host.name} >${own}.key"\ncreates = "${own}.key"`) +
+            step("other", "command", `run = "${run}"`, 'when = host.name == "a"') +
+            step("public", "query", `run = "cat ${own}.key"`) +
+            step("peers", "file", `path = "${own}.${copy}"\ncontent = ${keys}`),
+        ).replace('a = "a"', 'a = "a", b = "b"');
+      await apply(text("true"));
+      expect(await apply(text("true; true"))).not.toMatch(/peers.* (?:will|may) /);
+      write("tool", `echo rotated >${path("a.key")}`);
+      const rotating = text("sh ${local.root}/tool", "copy");
+      const output = await apply(rotating, 1);
+      expect(output).toContain("Result changed during the apply");
+      expect(output).not.toContain("inconsistent");
+      expect(["a.copy", "b.copy"].filter((name) => existsSync(path(name)))).toEqual([]);
+      await apply(rotating);
+      expect(read("b.copy")).toBe("rotated\nb\n");
+      await apply(text(`echo named >${own}.key`, "copy"));
+      expect(read("b.copy")).toBe("named\nb\n");
+      await expectEmptyPlan();
+    },
+  );
+
   test("runs a command whenever a read finds its path missing", async () => {
     const { apply, read, path, expectEmptyPlan } = openProject(engine, "embedded");
     const text = circuit(

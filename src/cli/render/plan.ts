@@ -19,6 +19,7 @@ import { hidePrivateKeys } from "./hide-private-keys.ts";
 import { suggestOnboarding } from "./onboarding-text.ts";
 import { type ChangeSymbol, formatLine, markColor } from "./plan-line.ts";
 import { getActionMark } from "./resource-block.ts";
+import { findUncertainChanges, formatUncertainHosts } from "./uncertain-changes.ts";
 import {
   collectHosts,
   formatHostCount,
@@ -245,7 +246,9 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
   const { changes } = plan;
   const count = (action: InstancePlanAction): number =>
     changes.filter(({ decision }) => decision.action === action).length;
-  const changing = collectHosts(changes.filter(changesHost)).size;
+  const uncertain = findUncertainChanges(changes);
+  const changing = collectHosts(changes.filter((change) => changesHost(change) && !uncertain.has(change)));
+  const possible = formatUncertainHosts(collectHosts([...uncertain]).difference(changing).size);
   const all = collectHosts(changes).size;
   const deletions = changes.filter(({ decision }) => decision.action === "delete");
   const effects = deletions.map(classifyEffect);
@@ -255,7 +258,7 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
   return (
     `${colors.bold("Plan:")} ${nameUnreadHosts(plan)}${imported === 0 ? "" : `${imported} to import, `}${count("create")} to create, ${count("update")} to update, ${count("replace")} to replace, ` +
     `${deletions.length - kept - forgotten} to delete, ${kept === 0 ? "" : `${kept} to leave on the host, `}${forgotten === 0 ? "" : `${forgotten} to forget, `}${count("none")} unchanged.` +
-    (all === 0 ? "" : ` ${changing} of ${formatHostCount(all)} will change.`) +
+    (all === 0 ? "" : ` ${changing.size} of ${formatHostCount(all)} will change${possible}.`) +
     describeCoverage(plan)
   );
 }

@@ -94,6 +94,10 @@ export const findServicesOfObject = (
 /** Checks whether a resource type runs code that Conn3x does not know, which old files may not suit (rule C24). */
 export const mayRunMigration = (type: string): boolean => findSafety(type)?.restore === "migrates";
 
+/** Checks whether a resource type runs a script or installs software, either of which may rewrite any file (rule L2). */
+export const runsForeignCode = (type: string): boolean =>
+  mayRunMigration(type) || findSafety(type)?.repair === "content";
+
 /** Checks whether a resource type has a `password` that a service's files may contain. */
 export const setsDatabasePassword = (type: string): boolean => findSafety(type)?.restore === "password";
 

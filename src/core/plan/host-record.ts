@@ -14,11 +14,16 @@ interface StepObject {
   readonly object: Value;
 }
 
+/** A stored step, with its last applied object. */
+export type RefreshedStep = Pick<RecordedInstance, "kind" | "planned">;
+
 /** The instances of one host. Recording is cheap, because most hosts of a large plan have no change that needs them. */
 export class HostRecord {
   readonly changes = new EarlierChanges();
   /** The instances in the order of the provider's calls. An instance appears once for each call. */
   readonly instances: RecordedInstance[] = [];
+  /** The steps whose refresh an external engine has started. With `-engine`, all of them start before the first plan. */
+  readonly refreshed: RefreshedStep[] = [];
   /** The paths of the directories that Conn3x created. Every apply needs them, and finding them takes no claims. */
   readonly createdDirectories = new Set<string>();
   /** The paths of the directories whose own step this run has deleted. They remain if they were not empty yet. */

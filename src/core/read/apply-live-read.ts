@@ -12,7 +12,10 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
-/** Reads the results. Those that the plan has already shown are kept, with a warning if they are out of date. */
+/**
+ * Reads the results. If they differ from those in the plan, the embedded engine gets the new ones and checks their users.
+ * An external engine accepts only the planned ones, so the read fails, unless `known_in_plan` allows them to be outdated.
+ */
 export async function applyLiveRead(
   context: ProviderContext,
   kind: LiveReadKind,
@@ -28,27 +31,26 @@ export async function applyLiveRead(
   const shown = results.filter((name) => !isUnknown(planned.get(name)!));
   const differs = shown.some((name) => !valuesEqual(planned.get(name)!, state.get(name)!));
   const isSuspect = differs && isUnknown(planned.get("outdated")!);
-  const isOutdated = isSuspect && planned.get("known_in_plan")!.data === true;
-  // Without `known_in_plan`, the plan has shown the result only because it expected `-adopt` to run nothing before it.
-  if (isSuspect && !isOutdated && hasChangedHost(context, request))
-    return failureResponse(request, refutedError);
+  const isPinned = planned.get("known_in_plan")!.data === true;
+  const diagnostics = [...response.diagnostics, ...kind.liveRead.listWarnings(plainObject(response.state))];
+  if (isSuspect && !isPinned) {
+    if (context.engine === "embedded") return { ...response, diagnostics, hasOutdatedPlan: true };
+    if (hasChangedHost(context, request)) return failureResponse(request, changedResultError);
+  }
+  const isOutdated = isSuspect && isPinned;
   for (const name of shown) state.set(name, planned.get(name)!);
   state.set("outdated", boolValue(isOutdated));
-  const diagnostics = [
-    ...response.diagnostics,
-    ...kind.liveRead.listWarnings(plainObject(response.state)),
-    ...(isOutdated ? [outdatedWarning] : []),
-  ];
+  if (isOutdated) diagnostics.push(outdatedWarning);
   return { ...response, state: objectValue(state), diagnostics };
 }
 
 const hasChangedHost = (context: ProviderContext, { planned }: ApplyRequest): boolean =>
   context.writes.changeCount(getRoute(getSession(context, getSshBlock(planned)))) > 0;
 
-const refutedError = errorDiagnostic(
-  "host-changed-since-plan",
-  "Host has changed since the plan",
-  "The plan read this result because it expected -adopt to record the earlier commands and handlers. One of them had to run, and the result has changed. Create a new plan, then apply it.",
+const changedResultError = errorDiagnostic(
+  "read-outdated",
+  "Result changed during the apply",
+  "The later steps were planned with the result of this read, but the result has changed since then. Apply again to use the new result. If an earlier step changes it regularly, set known_in_plan = false on the read.",
 );
 
 const outdatedWarning = warningDiagnostic(

@@ -1,26 +1,25 @@
 /** @module Plans a read, such as `stat`. Its results are either those of the host now, or unknown (rules L1, L2). */
 
-import { posix } from "node:path";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { compareHostIds, getSshBlock } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
-import { HostChanges } from "../../model/changes.ts";
-import { pathKey } from "../../model/key.ts";
 import { mayChangeKey } from "../../model/transition.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { LiveReadKind } from "../../resources/framework/kind.ts";
+import { isLiveRead, type LiveReadKind } from "../../resources/framework/kind.ts";
 import {
   listRequirements,
   reportUnmetRequirement,
 } from "../../resources/framework/requirements/check-requirement.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
+import { kinds } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { decideDelete } from "../../revision/decide-instance-action.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isUpToDate, upToDate } from "../../revision/forecast.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { unmarkDeep } from "../../values/marks.ts";
 import { getFields, getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -39,6 +38,7 @@ import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { noLocalFiles } from "./local-files.ts";
+import { estimateEffect, hasKnownSource, type ReadEffect } from "./read-causes.ts";
 
 /** The results that a plan has obtained. `object` is undefined if only the apply can read them. */
 interface PlannedResults extends Pick<PlanResponse, "diagnostics" | "unseen"> {
@@ -82,6 +82,15 @@ export async function planLiveRead(
   return respond(object ?? deferred, findings);
 }
 
+/** Checks whether a planned object is a read whose results are known, but must still be confirmed by the apply. */
+export function hasTentativeResult(type: string, planned: Value): boolean {
+  const kind = kinds.get(type);
+  const fields = getFields(unmarkDeep(planned).value);
+  if (!isLiveRead(kind) || fields === undefined || fields.get("known_in_plan")!.data === true) return false;
+  const isKnown = (name: string) => isWhollyKnown(fields.get(name)!);
+  return kind.liveRead.results.every(isKnown) && !isKnown("outdated");
+}
+
 async function obtainResults(
   context: ProviderContext,
   kind: LiveReadKind,
@@ -91,7 +100,8 @@ async function obtainResults(
   const { prior, config, priorPrivate, unsettled } = request;
   const stored = decodePrivate(kind.schema, priorPrivate);
   const isSettled = !unsettled && !stored.unsettled;
-  const isPinned = getFields(config)!.get("known_in_plan")!.data === true;
+  const knownInPlan = getFields(config)!.get("known_in_plan")!.data;
+  const isPinned = knownInPlan === true;
   // The plan during the apply takes this path too, so that it returns the same results once the address is known.
   if (isPinned && isSettled && !stored.unread && changesOnlyLogin(request, decision)) {
     const refreshed = kind.liveRead.results.map((name) => [name, getFields(prior)!.get(name)!] as const);
@@ -100,36 +110,36 @@ async function obtainResults(
   }
   if (!isWhollyKnown(config)) return { diagnostics: [] };
   const { changes, isAssumed } = collectEarlierChanges(context, request);
-  const read = toApply({ type: kind.type, decision, before: prior, after: planned });
-  const mayChange = (object: Value): boolean => {
-    const paths = kind.liveRead.listWatchedPaths(plainObject(object));
-    // The empty key stands for the whole host.
-    const keys = paths === undefined ? [[]] : paths.map((path) => pathKey(posix.resolve(path)));
-    return keys.some((key) => changes.changesBefore(read, key) !== "no");
+  const step = toApply({ type: kind.type, decision, before: prior, after: planned });
+  const estimate = (object: Value): ReadEffect => {
+    // The plan that an external engine repeats during the apply lacks the unchanged steps, but must have the same result.
+    const hasSource = () =>
+      context.engine === "embedded" ? hasKnownSource(context, kind, object) : stored.hasSource === true;
+    return estimateEffect({ kind, object, step, hasSource }, changes);
   };
   const isCurrent = decision.action === "none" && isSettled;
   // OpenTofu and Terraform plan again during the apply, and would reject a result that has changed in between.
-  const isDeferred = !isCurrent && context.engine !== "embedded";
-  const followsChange = mayChange(withValues(planned, kind.liveRead.results, nullValue));
+  const isDeferred = context.engine !== "embedded";
+  const followsChange = estimate(withValues(planned, kind.liveRead.results, nullValue)) !== "none";
   // A refusal is certain unless an earlier change may affect the file.
   const rateRefusals = (diagnostics: readonly Diagnostic[]): readonly Diagnostic[] =>
     diagnostics.map((one) => (isRefusal(one) && !followsChange ? { ...one, severity: "error" } : one));
-  if (!isPinned) {
-    if (isDeferred || followsChange) {
-      const checksRefusal = !isCurrent && !isCheckoutUntrusted() && mayRefuse(kind, planned);
-      const early = checksRefusal ? await readHost(context, kind, planned, config) : undefined;
-      return { diagnostics: rateRefusals(early?.diagnostics.filter(isRefusal) ?? []) };
-    }
+  if (!isCurrent && !isPinned && (isDeferred || followsChange)) {
+    const checksRefusal = !isCheckoutUntrusted() && mayRefuse(kind, planned);
+    const early = checksRefusal ? await readHost(context, kind, planned, config) : undefined;
+    return { diagnostics: rateRefusals(early?.diagnostics.filter(isRefusal) ?? []) };
   }
   const found = isCurrent
     ? { object: planned, diagnostics: kind.liveRead.listWarnings(plainObject(planned)) }
     : await readHost(context, kind, planned, config);
   if (found.object === undefined) return { ...found, diagnostics: rateRefusals(found.diagnostics) };
-  const isAffected = mayChange(found.object);
-  if (isAffected && !isPinned) return { diagnostics: [] };
-  return isAffected || isAssumed
-    ? { ...found, object: withValues(found.object, ["outdated"], unknownValue) }
-    : found;
+  const effect = estimate(found.object);
+  if (effect === "none" && !isAssumed) return found;
+  // The other hosts would wait in vain for a host that is down.
+  const isUnreached = isCurrent && (request.isUnreached === true || stored.unread === true);
+  const isExpected = effect === "likely" || (effect === "possible" && knownInPlan === false);
+  if (isExpected && !isPinned && !isUnreached) return { diagnostics: [] };
+  return { ...found, object: withValues(found.object, ["outdated"], unknownValue) };
 }
 
 /** Checks whether a read returns the content of a file, which it refuses if the file may be secret. */
@@ -176,7 +186,7 @@ function collectEarlierChanges(context: ProviderContext, { config, removals = []
   const isRecorded = (change: CompletedChange): boolean =>
     change.recordableAs === "handler" || (isConfigured && getRole(change) === "once");
   const isAssumed = modifying.length > 0 && modifying.every(isRecorded);
-  return { changes: new HostChanges(isAssumed ? [] : modifying.flatMap(toEarlierTransitions)), isAssumed };
+  return { changes: isAssumed ? [] : modifying, isAssumed };
 }
 
 async function readHost(

@@ -69,6 +69,7 @@ import {
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { describeDrift, readDriftedContent } from "./describe-drift.ts";
+import { hasKnownSource } from "./read-causes.ts";
 import { belongsToInstance, exactNames, getExistence } from "./step-facts.ts";
 import { hasUnsavedChange } from "./unsaved-changes.ts";
 
@@ -169,7 +170,9 @@ function startRead(context: ProviderContext, kind: StepKind, request: ReadReques
   const session = getSession(context, request.login ?? getSshBlock(request.current));
   if (why === "refresh") {
     context.writes.startOver(getRoute(session));
-    getHostRecord({ context, session, kind }).wasRefreshed = true;
+    const record = getHostRecord({ context, session, kind });
+    record.wasRefreshed = true;
+    if (context.engine !== "embedded") record.refreshed.push({ kind, planned: applied });
   }
   const cached = findCachedRead(context.cache(kind).reads, kind, applied);
   const pending = Promise.all([
@@ -470,7 +473,12 @@ async function buildReadResponse(
   if (isLiveRead(kind)) {
     const { unsettled: _, ...settled } = data;
     const current = withPlain(kind.schema, applied, { ...seen, outdated: false });
-    return { state: current, private: encodePrivate(kind.schema, settled), diagnostics: [] };
+    const hasSource = context.engine !== "embedded" && hasKnownSource(context, kind, current);
+    return {
+      state: current,
+      private: encodePrivate(kind.schema, { ...settled, hasSource }),
+      diagnostics: [],
+    };
   }
   const state = withoutIgnoredDefaults(kind.schema, applied, withPlain(kind.schema, applied, seen));
   const reportsDrift = request.isFinal && !valuesEqual(state, applied);

@@ -45,6 +45,8 @@ export interface PrivateData {
   readonly loginFiles?: string | undefined;
   /** Whether the last refresh failed with the stored login. A plan then reads the object with a changed login. */
   readonly unread?: boolean;
+  /** Whether earlier steps create the files of a read. Only the refresh of an external engine sets it (rule L2). */
+  readonly hasSource?: boolean;
   /** The cause of a planned removal, unless the step is simply no longer declared. It is only set between a plan and its apply. */
   readonly removalCause?: AbandonReason | "released" | undefined;
   /** See `ApplyRequest.kept`, which plain OpenTofu and Terraform cannot send. It is only set between a plan and its apply. */
@@ -124,6 +126,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.machine?.hostKey !== undefined) json.host_key = data.machine.hostKey;
   if (data.loginFiles !== undefined) json.login_files = data.loginFiles;
   if (data.unread === true) json.unread = true;
+  if (data.hasSource === true) json.has_source = true;
   if (data.removalCause === "released") json.keeps_access = true;
   if (isAbandoned(data)) json.abandoned = data.removalCause!;
   if (data.kept?.length) json.kept = data.kept;
@@ -188,6 +191,7 @@ function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData 
     ...(json.edited_files === undefined ? {} : { editedFiles: editedFilesFromJson(json.edited_files) }),
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),
+    ...(json.has_source === true ? { hasSource: true } : {}),
     ...decodeHostFields(json),
     ...(isStringArray(json.claimed) ? { claimed: json.claimed } : {}),
     ...(typeof json.read_at === "string" ? { readAt: json.read_at } : {}),

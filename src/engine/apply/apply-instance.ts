@@ -37,6 +37,7 @@ import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
 import { confirmOnboarding } from "./confirm-onboarding.ts";
 import { destroyObject } from "./destroy-instance.ts";
 import { planEarlyUpdate } from "./disabled-instance.ts";
+import { checkOutdatedReads, recordOutdatedRead } from "./outdated-reads.ts";
 import { precedesHandler } from "./pending-handlers.ts";
 import { postponeHandlers, postponeNotifications } from "./postponed-notifications.ts";
 import { findShardMigration } from "./request-restore.ts";
@@ -133,6 +134,10 @@ export async function applyInstance(
 async function planFinally(context: ApplyContext, instance: PlannedInstance, self: InstanceBindings) {
   const { scopes, provider, store, shard } = context;
   if (instance.decision.removesFirst) return planEarlyUpdate(instance);
+  if (context.failureTracker.outdatedReads.size > 0) {
+    const error = await checkOutdatedReads(context, instance);
+    if (error !== undefined) return { kind: "failed", diagnostics: [error] } as const;
+  }
   if (!shard?.repeated.has(instance)) {
     const final = await computeFinalPlan(instance, self, scopes, provider);
     const diagnostics = final.kind === "plan" ? context.findLateConflicts(instance, final.plan) : [];
@@ -200,6 +205,7 @@ export function handleApplyResponse(
     else failInstance(context, instance, problems);
     return;
   }
+  if (response.hasOutdatedPlan) recordOutdatedRead(context, instance);
   recordIdleRevisions(context, instance, response);
   postponeNotifications(context, instance, response);
   if (deposedKey !== undefined) context.deposedKeys.set(instance, deposedKey);

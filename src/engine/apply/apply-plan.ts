@@ -9,6 +9,7 @@ import { isRecordedFirst } from "./confirm-onboarding.ts";
 import { createApplyContext, hostBatchKey } from "./create-apply-context.ts";
 import { createDurableEvents } from "./durable-events.ts";
 import { isStoredAsPending } from "./handler-invalidation.ts";
+import { reportOutdatedReads } from "./outdated-reads.ts";
 import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain } from "./preflight.ts";
 import { withLateReads } from "./retry-failed-reads.ts";
@@ -46,6 +47,7 @@ async function applyChanges(options: ApplyOptions): Promise<ApplyOutcome> {
   });
   await runTasks(context, work);
   await options.afterLastTask?.(context);
+  await reportOutdatedReads(context);
   await storeFinalResults(context);
   const closed = await store.close();
   reportAll({ ...context, events: options.events }, [...closed, ...(await events.finish())]);

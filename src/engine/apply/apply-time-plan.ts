@@ -4,17 +4,18 @@ import { findSharedRun, isLiveReadType, type PlanResponse, type Provider } from 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findContradiction } from "../../revision/plan-consistency.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
+import { isSkipped, isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
-import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { formatPath } from "../../values/path.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { displayName } from "../../values/step-name.ts";
-import { nullValue, type Value } from "../../values/value.ts";
+import { nullValue, objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
-import { evaluateInstanceConfig } from "../plan/instance-config.ts";
+import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isInSharedRun } from "../plan/shared-runs.ts";
 
@@ -119,13 +120,28 @@ function evaluateFinalConfig(
     },
   );
   if (configured === undefined) return { kind: "failed", diagnostics: reported };
-  const { config, marks } = configured;
+  const isDisabled = isSkippedByCondition(getFields(configured.config)!) === true;
+  const { config, marks } = isDisabled ? withStoredSettings(configured, existing) : configured;
   if (!isWhollyKnown(config))
     return { kind: "failed", diagnostics: [...reported, unknownValueError(displayName(subject))] };
   const invalid = withoutSecrets(provider.validateResourceConfig(type.name, config), config, marks);
   return hasErrors(invalid)
     ? { kind: "failed", diagnostics: [...reported, ...invalid] }
     : { kind: "config", config, marks, diagnostics: reported };
+}
+
+/** Completes the settings of a disabled step, which must not fail for a value that the run has not produced. */
+function withStoredSettings(
+  evaluated: EvaluatedInstanceConfig,
+  existing: PlannedInstance["existing"],
+): EvaluatedInstanceConfig {
+  if (isWhollyKnown(evaluated.config)) return evaluated;
+  const stored = existing && getFields(existing.object);
+  const settings = [...getFields(evaluated.config)!].map(
+    ([name, value]) =>
+      [name, isWhollyKnown(value) ? value : (stored?.get(name) ?? nullValue(value.type))] as const,
+  );
+  return { config: objectValue(new Map(settings)), marks: [...evaluated.marks, ...(existing?.marks ?? [])] };
 }
 
 function planAgain(
@@ -159,6 +175,7 @@ function checkPlanConsistency(
 ): readonly Diagnostic[] {
   if (decision.action === "update" && response.requiresReplace.length > 0)
     return [unexpectedReplacementError(displayName(subject))];
+  if (isSkipped(planned) && isSkipped(response.planned)) return [];
   const found = findContradiction(planned, response.planned);
   return found === undefined || isNoOp
     ? []

@@ -1,5 +1,6 @@
 /** @module Builds the state that the tasks of an apply share. */
 
+import { isLiveReadType } from "../../core/index.ts";
 import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
@@ -7,6 +8,7 @@ import type { ValueLoader } from "../evaluate/names/resource-value-store.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { isDroppedAttributeWarning } from "../evaluate/variables/dropped-attributes.ts";
+import { indexByResource } from "../plan/change-reasons.ts";
 import { markedObject, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
@@ -26,13 +28,17 @@ import { withForeignSteps } from "./shard-apply.ts";
 export function createApplyContext(options: ApplyOptions): ApplyContext {
   const { loaded, decided, shard } = options;
   const values = new ResourceValueStore();
+  // The results that the plan knows serve the other hosts even if the apply does not reach the read (rule L2).
+  const plannedReads = indexByResource(decided.others.filter(hasPlannedResults));
   for (const [address, expansion] of decided.expansions) {
     const { type } = loaded.resources.get(address)!;
     // An invalid stored object stays unknown, which fails the instances that refer to it.
     const loadBypassed = decided.bypassed.createValueLoader(address, new DiagnosticCollector());
-    const load: ValueLoader | undefined = shard
-      ? (key) => shard.loadApplied(address, key) ?? loadBypassed?.(key)
-      : loadBypassed;
+    const planned = plannedReads.get(address);
+    const load: ValueLoader | undefined =
+      shard || planned
+        ? (key) => shard?.loadApplied(address, key) ?? toMarked(planned?.get(key)) ?? loadBypassed?.(key)
+        : loadBypassed;
     values.declare(address, expansion, type.objectType, load);
   }
   for (const { resource, key, type, decision, planned, marks } of decided.others) {
@@ -87,6 +93,12 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
   };
   return context;
 }
+
+const hasPlannedResults = ({ type, decision }: PlannedInstance): boolean =>
+  decision.action === "update" && isLiveReadType(type.name);
+
+const toMarked = (instance: PlannedInstance | undefined) =>
+  instance && markedObject(instance.type, instance.planned, instance.marks);
 
 const toGatedChange = (instance: PlannedInstance) => ({
   ...instance.subject,

@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { objectValue } from "../../values/value.ts";
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { FailureTracker } from "./failure-tracker.ts";
@@ -13,6 +14,7 @@ function instance(text: string, accesses: readonly RecordedResourceReference[] =
     subject,
     resource,
     key: host,
+    planned: objectValue(new Map()),
     accesses,
     decision: { action: "create" },
   } as unknown as PlannedInstance;

@@ -6,7 +6,9 @@
 
 import { findStopReason } from "../../host/rollout/host-batches.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
+import { isSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
+import { displayName } from "../../values/step-name.ts";
 import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { isApplied } from "../maintenance/rollout-priority.ts";
@@ -24,6 +26,7 @@ export type FailureLogEntry =
   | (InstanceFailureRecord & { readonly kind: "failure" | "skip" | "blocked_host" | "frozen" })
   | (InstanceFailureRecord & { readonly kind: "ignored" | "isolated" })
   | (InstanceFailureRecord & { readonly kind: "blocked_resources"; readonly resources: readonly string[] })
+  | { readonly kind: "outdated_read"; readonly resource: string; readonly name: string }
   | { readonly kind: "stop"; readonly circuit: string; readonly because: string };
 
 /** The properties of a planned instance that the tracker needs, unless the order of circuits matters. */
@@ -66,7 +69,10 @@ export class FailureTracker {
   readonly #firstCircuits = new Map<string | undefined, RankedFailure>();
   readonly #lastDeletions = new Map<string | undefined, RankedFailure>();
   /** The ignored and isolated failures, keyed by resource address and then by instance key. */
-  readonly #ignored = new Map<string, Map<InstanceKey, FailureLogEntry>>();
+  readonly #ignored = new Map<string, Map<InstanceKey, FailureLogEntry & InstanceFailureRecord>>();
+
+  /** The reads with another result than in the plan: the name of the first such instance, keyed by resource address. */
+  readonly outdatedReads = new Map<string, string>();
 
   /** Everything that has been recorded, in order. Another tracker can {@link replay} it. */
   readonly log: FailureLogEntry[] = [];
@@ -137,6 +143,11 @@ export class FailureTracker {
     this.#record({ kind: "blocked_resources", instance: toTrackedInstance(instance), because, resources });
   }
 
+  /** Records that a read has another result than in the plan, which blocks the instances that rely on it (rule L2). */
+  recordOutdatedRead({ resource, subject }: TrackerInput): void {
+    this.#record({ kind: "outdated_read", resource, name: displayName(subject) });
+  }
+
   /** Aborts a `circuit` block on all of its hosts. Steps that have not started yet will be skipped. */
   stop(circuit: string, because: string): void {
     this.#record({ kind: "stop", circuit, because });
@@ -172,9 +183,10 @@ export class FailureTracker {
 
   /** Takes an entry from the log of another tracker into account, without adding it to this tracker's log. */
   replay(entry: FailureLogEntry): void {
-    const { because } = entry;
     if (entry.kind === "stop") {
-      this.#stopped.getOrInsert(entry.circuit, because);
+      this.#stopped.getOrInsert(entry.circuit, entry.because);
+    } else if (entry.kind === "outdated_read") {
+      this.outdatedReads.getOrInsert(entry.resource, entry.name);
     } else if (entry.kind === "blocked_resources") {
       for (const resource of entry.resources) this.#needed.set(resource, entry);
     } else if (entry.kind === "ignored" || entry.kind === "isolated") {
@@ -284,10 +296,11 @@ export class FailureTracker {
 
   /**
    * If an instance refers to a failed instance, returns the reason for that failure. Handlers disregard failures of
-   * steps with `ignore_errors`, because another step may still have notified them.
+   * steps with `ignore_errors`, because another step may still have notified them. A disabled step needs no value.
    */
-  #referredTo({ accesses, subject }: TrackerInput): string | undefined {
+  #referredTo({ accesses, subject, planned }: TrackerInput): string | undefined {
     const isHandler = subject.role === "handler";
+    if (!isHandler && isSkipped(planned)) return undefined;
     for (const { resource, of, key } of accesses) {
       if (of !== "one") continue;
       const because =

@@ -383,7 +383,12 @@ async function requestPlans(
     return { first: response, final: response, existing };
   }
   const { unsettled } = instance;
-  const request = { ...createRequest, prior: existing.object, unsettled };
+  const request = {
+    ...createRequest,
+    prior: existing.object,
+    unsettled,
+    ...(existing.unreached && { isUnreached: true }),
+  };
   let first = await provider.planResource(request);
   // Only the plugin protocol needs a replacement to create the missing object of a stored instance.
   if (isMissing && first.requiresReplace.length > 0) {

@@ -10,6 +10,7 @@ import { findUnrecordedHandlers, retryFailedReads } from "../../engine/apply/app
 import type { ApplyTask, ApplyTaskGroup } from "../../engine/apply/apply-task.ts";
 import { hostBatchKey } from "../../engine/apply/create-apply-context.ts";
 import { createDurableEvents } from "../../engine/apply/durable-events.ts";
+import { reportOutdatedReads } from "../../engine/apply/outdated-reads.ts";
 import { blockChangedHosts, runTasks } from "../../engine/apply/run-tasks.ts";
 import { withForeignSteps } from "../../engine/apply/shard-apply.ts";
 import { storeFinalResults, storeRefreshed } from "../../engine/apply/store-results.ts";
@@ -166,7 +167,10 @@ async function runStage(
   await runTasks(context, groups);
   await procedure?.finish(context);
   const isLast = schedule.lastStageOf.get(options.shard) === stage;
-  if (isLast) await storeFinalResults(context);
+  if (isLast) {
+    await reportOutdatedReads(context);
+    await storeFinalResults(context);
+  }
   const isReadNow = (instance: PlannedInstance) =>
     schedule.stageOf.get(getStageKey(schedule, instance, "apply")) === stage;
   journal.write(

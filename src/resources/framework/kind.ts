@@ -9,6 +9,7 @@ import type { ResourceSchema } from "../../values/schema/schema.ts";
 import type { ActionDefinition } from "./action-definition.ts";
 import type { Operation } from "./operation.ts";
 import type { ReadHooks } from "./read-hooks.ts";
+import type { Mentions } from "./reads/mentions.ts";
 import type { StepDefinition } from "./step-definition.ts";
 import type { SettingDeclarations } from "./typed-settings.ts";
 
@@ -34,6 +35,8 @@ export interface StepKind extends StepDefinition<SettingDeclarations, unknown, P
     readonly results: readonly string[];
     /** Returns the paths on which the results depend, or undefined if any change can affect them. */
     readonly listWatchedPaths: (object: PlainObject) => readonly string[] | undefined;
+    /** Returns the existing files that the results in an object come from, and the words of its command. */
+    readonly findInputs: (object: PlainObject) => Mentions;
     /** Returns the warnings about the results in an object. */
     readonly listWarnings: (object: PlainObject) => readonly Diagnostic[];
   };

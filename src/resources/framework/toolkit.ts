@@ -344,6 +344,7 @@ export {
   sensitiveRead,
   sensitiveResult,
 } from "./reads/define-read.ts";
+export { parseCommandInputs } from "./reads/mentions.ts";
 export { defineRecordsQuery } from "./reads/records-query.ts";
 
 export { containsKey, includesKey } from "../../model/key.ts";

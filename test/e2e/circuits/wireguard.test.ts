@@ -11,6 +11,24 @@ const call = (settings = "", network = "10.8.0") => `module "wireguard" {
   userspace = true
   ${settings}
 }`;
+const earlierSteps = `step "alice" {
+  user { name = "alice" }
+}
+step "banner" {
+  file {
+    path    = "/etc/banner"
+    content = "hello"
+  }
+  notify = [handler.note]
+}
+handler "note" {
+  command { run = "logger changed" }
+}
+step "warm_up" {
+  depends_on = [handler.note]
+  command { run = "sync" }
+}
+`;
 const ping = (from: LabHost, to: string) =>
   expect
     .poll(async () => (await from.exec(`busybox ping -c1 -W2 ${to}`)).status, { timeout: 40_000 })
@@ -34,6 +52,12 @@ describeLab("the wireguard circuit", { timeout: 600_000 }, () => {
     const keys = await Promise.all([web1, web2].map((host) => host.must("cat /etc/wireguard/wg0.key")));
     expect(keys[1]).toBe(`${existingKey}\n`);
     for (const key of keys) expect(output + project.read("terraform.tfstate")).not.toContain(key.trim());
+
+    project.configure(earlierSteps + call(), [web1, web2]);
+    expect(await project.apply()).not.toMatch(/peers|reload|may change|not needed/);
+    await web1.must("echo edited >/etc/banner");
+    await project.run(0, "apply", "-auto-approve", "-drift-only");
+    expect(await web1.must("cat /etc/banner")).toBe("hello");
 
     const interfaceIndex = await web1.must("cat /sys/class/net/wg0/ifindex");
     project.configure(call());

@@ -18,7 +18,7 @@ import { startRun } from "../../../src/engine/embedded/run.ts";
 import { type Plan, type RunAwaitingApply, revealPrivateFiles } from "../../../src/engine/index.ts";
 import { ApplyEventRecorder } from "../../../src/engine/json/index.ts";
 import type { RunOptions } from "../../../src/engine/run-options.ts";
-import { createSessionPool } from "../../../src/host/ssh/index.ts";
+import { createSessionPool, HostError, type SessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
 /**
@@ -32,9 +32,19 @@ export function createLocalCircuit(
   const root = mkdtempSync(join(tmpdir(), "conn3x-plan-"));
   // A plan does not show the content of files below a private directory.
   chmodSync(root, 0o710);
-  const sessions = createSessionPool();
+  const down = new Set<string>();
+  const reachable = createSessionPool();
+  const unreachable = createSessionPool({
+    transport: {
+      connect: ({ address }) => Promise.reject(new HostError("unreachable", address, "no answer")),
+    },
+  });
+  const sessions: SessionPool = {
+    ...reachable,
+    session: (login) => (down.has(login.address) ? unreachable : reachable).session(login),
+  };
   onTestFinished(async () => {
-    await sessions.close();
+    await Promise.all([reachable.close(), unreachable.close()]);
     rmSync(root, { recursive: true });
   });
   const options = (steps: string) => {
@@ -72,6 +82,8 @@ export function createLocalCircuit(
   const plan = (steps: string, mode: Plan["mode"] = "normal") => withRun(steps, mode, requirePlan);
   return {
     path: (name: string) => join(root, name),
+    /** The hosts that cannot be reached. */
+    down,
     plan,
     shown: async (steps: string, mode?: Plan["mode"]) =>
       renderPlan(await plan(steps, mode), { ...plainStyle, format: "circuits" }).replaceAll(root, "ROOT"),

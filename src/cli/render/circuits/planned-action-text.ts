@@ -39,13 +39,16 @@ import { stateAppearances } from "./status-labels.ts";
 import { toRedactedObject } from "./step-title.ts";
 import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
 
-/** Plans use the future tense, and reports of an apply use the past tense. */
-export type ActionVerbTense = "future" | "past";
+/** Plans use the future tense, or `possible` for an uncertain change. Reports of an apply use the past tense. */
+export type ActionVerbTense = "future" | "possible" | "past";
 
 const verbs = {
   future: { be: "will be", run: "will run", reboot: "will reboot the host", exists: "already exists" },
+  possible: { be: "may be", run: "may run", reboot: "may reboot the host", exists: "already exists" },
   past: { be: "was", run: "ran", reboot: "rebooted the host", exists: "already existed" },
 } as const;
+
+const changeVerbs = { future: "will change", possible: "may change", past: "changed" } as const;
 
 /** The context that is needed to describe the action in one row of a plan. */
 export interface PlanRowContext {
@@ -141,6 +144,7 @@ function describeEffect(change: PlannedChange, effect: ChangeEffect, context: Pl
     case "adopted":
       return `${exists} and ${be} adopted`;
     case "updated":
+      if (context.tense === "possible") return withReason(changeVerbs.possible, why);
       if (decision.removing) return `${exists} and ${be} updated`;
       return isUnexplainedDrift(explainReasons(change))
         ? describeDrift(change, be)
@@ -303,7 +307,7 @@ function describeRowReason(
     );
     const names = formatNameList([...new Set((changing.length > 0 ? changing : dependencies).map(name))]);
     if (changing.length === 0) return `the state of ${names} ${verbs[tense].be} updated`;
-    return `${names} ${tense === "past" ? "changed" : "will change"}`;
+    return `${names} ${changeVerbs[tense]}`;
   });
 }
 

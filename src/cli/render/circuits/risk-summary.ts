@@ -21,6 +21,8 @@ const headings: readonly (readonly [Risk, string])[] = [
   ["deletion", "Deletions"],
 ];
 
+const uncertainHeading = "May change, depending on values that are known only after apply";
+
 const maxNamedHosts = 4;
 const maxDetails = 6;
 /** The number of characters up to which the settings and content of a new object are repeated. */
@@ -29,12 +31,19 @@ const maxRepeatedLength = 100;
 /** Lists the rows that have a {@link Risk}, under a heading for each risk. Returns an empty string if there are none. */
 export function renderRiskSummary(listing: DescribedInstanceList, options: PlanSectionRenderOptions): string {
   const byRisk = Map.groupBy(listing.changes, classifyRisk);
-  const lines = headings.flatMap(([risk, heading]) => {
-    const rows = groupIntoSections({ ...listing, changes: byRisk.get(risk) ?? [] }, false).flatMap(
-      ({ rows }) => rows,
-    );
-    if (rows.length === 0) return [];
-    return [options.colors.bold(`${heading}:`), ...rows.flatMap((row) => renderEntry(row, risk, options))];
+  const entries = headings.flatMap(([risk, heading]) =>
+    groupIntoSections({ ...listing, changes: byRisk.get(risk) ?? [] }, false)
+      .flatMap(({ rows }) => rows)
+      .map((row) => ({
+        row,
+        risk,
+        heading: row.isUncertain && risk !== "deletion" ? uncertainHeading : heading,
+      })),
+  );
+  const byHeading = Map.groupBy(entries, ({ heading }) => heading);
+  const lines = [uncertainHeading, ...headings.map(([, heading]) => heading)].flatMap((heading) => {
+    const listed = (byHeading.get(heading) ?? []).flatMap(({ row, risk }) => renderEntry(row, risk, options));
+    return listed.length === 0 ? [] : [options.colors.bold(`${heading}:`), ...listed];
   });
   return lines.length === 0 ? "" : `${lines.join("\n")}\n\n`;
 }

@@ -11,6 +11,7 @@ import { parseAddress, withKey } from "../../../values/address.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import { hidePrivateKeys } from "../hide-private-keys.ts";
 import type { PlanOutputLine } from "../plan-line.ts";
+import { findUncertainChanges, formatUncertainHosts } from "../uncertain-changes.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { createRemovedTriggerFinder } from "./deleted-notifying-steps.ts";
 import { remainingSideEffects } from "./drift-descriptions.ts";
@@ -30,6 +31,8 @@ export interface InstanceDisplayDetails {
   readonly sideEffects: readonly string[];
   /** Whether the change is bookkeeping and has no details, so that a count can replace its row. */
   readonly isFoldable?: boolean;
+  /** Whether the change depends on a value that is known only after the apply. */
+  readonly isUncertain?: boolean;
 }
 
 /** A list of instances, with a function that describes the planned change, apply result or drift of each one. */
@@ -56,6 +59,7 @@ export interface PlanStepRow {
   readonly subject: string;
   readonly why: string;
   readonly isFoldable: boolean;
+  readonly isUncertain: boolean;
   /** The per-host changes that were merged into this plan row, in plan order. The list is never empty. */
   readonly changes: readonly PlannedChange[];
   /** The first variants, up to the limit of {@link groupIntoSections}. */
@@ -87,6 +91,7 @@ export function createPlanListing(
 ): DescribedInstanceList {
   const changesByAddress = new Map(changes.map((change) => [change.address, change]));
   const causes = createRemovedTriggerFinder(changes);
+  const uncertain = findUncertainChanges(tense === "past" ? [] : changes);
   const effectOf = (address: string) => {
     const other = changesByAddress.get(address);
     return other && classifyEffect(other);
@@ -104,8 +109,9 @@ export function createPlanListing(
         name,
         effectOf,
         removed: [...new Set(causes(planned).map(name))],
-        tense,
+        tense: uncertain.has(planned) ? "possible" : tense,
       }),
+      ...(uncertain.has(planned) && { isUncertain: true }),
       body,
       sideEffects: expand ? sideEffects : summarizeDependencies(sideEffects),
       isFoldable:
@@ -171,8 +177,7 @@ export function groupIntoSections(
     const rows = ordered.flatMap((change) => byFirstChange.get(change) ?? []);
     if (rows.length === 0) return [];
     const hosts = collectHosts(changes);
-    const affected = rows.flatMap((row) => (stateAppearances[row.state].counts ? row.changes : []));
-    const tally = formatTally(collectHosts(affected).size, hosts.size, verb);
+    const tally = formatTally(rows, hosts.size, verb);
     return [{ circuit, hosts, tally, ...(expand ? { rows, folded: "" } : foldBookkeeping(rows, isApplied)) }];
   });
 }
@@ -213,14 +218,25 @@ export function formatHostTally(
   verb: DescribedInstanceList["verb"],
 ): string {
   const all = collectHosts(extractChanges(described)).size;
-  const count = collectHosts(
-    extractChanges(described.filter(({ state }) => stateAppearances[state].counts)),
-  ).size;
-  return formatTally(count, all, verb);
+  const rows = described.map(({ change, state, isUncertain = false }) => ({
+    changes: [change],
+    state,
+    isUncertain,
+  }));
+  return formatTally(rows, all, verb);
 }
 
-const formatTally = (count: number, all: number, verb: string): string =>
-  all === 0 ? "" : `${count} of ${formatHostCount(all)} ${verb}`;
+function formatTally(
+  rows: readonly Pick<PlanStepRow, "changes" | "state" | "isUncertain">[],
+  all: number,
+  verb: string,
+): string {
+  if (all === 0) return "";
+  const countHosts = (some: typeof rows) => collectHosts(some.flatMap(({ changes }) => changes)).size;
+  const affected = rows.filter(({ state }) => stateAppearances[state].counts);
+  const certain = countHosts(affected.filter(({ isUncertain }) => !isUncertain));
+  return `${certain} of ${formatHostCount(all)} ${verb}${formatUncertainHosts(countHosts(affected) - certain)}`;
+}
 
 function groupIntoRows(
   described: readonly ChangeWithDescription[],
@@ -244,6 +260,7 @@ function groupIntoRows(
     ...head(row[0]!),
     subject: summarizeTitles(extractChanges(row)),
     isFoldable: row.every(({ isFoldable }) => isFoldable),
+    isUncertain: row.every(({ isUncertain }) => isUncertain),
     changes: extractChanges(row),
     ...groupIntoVariants(row, maxVariants),
   }));

@@ -10,14 +10,16 @@ import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import type { AppliedChangeResult } from "../../../engine/json/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
+import { findUncertainChanges, formatUncertainHosts } from "../uncertain-changes.ts";
 import { collectHosts, formatHostCount, nameUnreadHosts } from "../unrefreshed-hosts.ts";
 import { plannedLabel, stateAppearances } from "./status-labels.ts";
 import { describeCoverage } from "./targeting-and-rollout-lines.ts";
 
-type CountedEffect = ChangeEffect | "restored";
+type CertainEffect = ChangeEffect | "restored";
+type CountedEffect = CertainEffect | "uncertain";
 
 /** The change types that are counted separately in the summary line, in display order. */
-const countedEffects: readonly CountedEffect[] = [
+const countedEffects: readonly CertainEffect[] = [
   "new",
   "taken_over",
   "adopted",
@@ -48,7 +50,13 @@ export const formatPlanCounts = (plan: Plan): string =>
   `${nameUnreadHosts(plan)}${formatChangeCounts(plan.changes)}${describeCoverage(plan)}`;
 
 function formatChangeCounts(changes: readonly PlannedChange[]): string {
-  const effects = changes.map((change) => ({ change, effect: classifyEffect(change) }));
+  const uncertain = findUncertainChanges(changes);
+  const effects = changes.map(
+    (change): ChangeWithApplyEffect => ({
+      change,
+      effect: uncertain.has(change) ? "uncertain" : classifyEffect(change),
+    }),
+  );
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
   return formatSummary(effects, imported, planWording) || "no changes on any host.";
 }
@@ -82,7 +90,7 @@ interface SummaryWording {
   readonly change: string;
   readonly import: string;
   readonly run: string;
-  readonly label: (effect: CountedEffect) => string;
+  readonly label: (effect: CertainEffect) => string;
 }
 
 const planWording: SummaryWording = {
@@ -116,6 +124,7 @@ function formatEffectCounts(
     [
       joinNonEmpty([formatNonZeroCount(imported, wording.import), ...steps], ", "),
       formatRunCounts(running, wording),
+      formatNonZeroCount(counts.get("uncertain") ?? 0, "may change"),
     ],
     "; ",
   );
@@ -128,12 +137,17 @@ function formatSummary(
   unneeded = 0,
 ): string {
   const hosts = collectHosts(all.map(({ change }) => change)).size;
-  const changing = collectHosts(filterByEffect(all, (effect) => stateAppearances[effect].counts)).size;
+  const changing = collectHosts(
+    filterByEffect(all, (effect) => effect !== "uncertain" && stateAppearances[effect].counts),
+  );
+  const uncertain = collectHosts(filterByEffect(all, (effect) => effect === "uncertain")).difference(
+    changing,
+  );
   const effectCounts = joinNonEmpty(
     [formatEffectCounts(all, imported, wording), formatNonZeroCount(unneeded, "not needed")],
     "; ",
   );
-  const hostSentence = `${changing} of ${formatHostCount(hosts)} ${wording.change}.`;
+  const hostSentence = `${changing.size} of ${formatHostCount(hosts)} ${wording.change}${formatUncertainHosts(uncertain.size)}.`;
   return joinNonEmpty([hosts === 0 ? "" : hostSentence, effectCounts && `${effectCounts}.`], " ");
 }
 

@@ -70,6 +70,7 @@ function takeUnblocked(
   instances: readonly PlannedInstance[],
 ): readonly PlannedInstance[] {
   const { failureTracker } = context;
+  if (failureTracker.outdatedReads.size > 0) return [];
   const end = instances.findIndex(
     (one) =>
       failureTracker.isFailedOrSkipped(one) ||

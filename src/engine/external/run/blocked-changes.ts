@@ -1,5 +1,6 @@
 /** @module Finds the changes that the embedded engine would skip after some failures, so that the others can be applied. */
 
+import { hasTentativeResult } from "../../../core/index.ts";
 import { drainsRemovedHost } from "../../../revision/handlers/maintenance-change.ts";
 import { FailureTracker } from "../../apply/failure-tracker.ts";
 import { getCircuitRank } from "../../evaluate/circuit-order.ts";
@@ -54,15 +55,19 @@ export function findBlockedChanges(
   const positions = new Map([...resources.keys()].map((address, position) => [address, position]));
   const getPosition = (change: PlannedChange) => positions.get(getResourceAddress(change)) ?? -1;
   const getRank = (change: PlannedChange) => getCircuitRank(circuitOrder.ranks, change) ?? -1;
+  // The state still has the result that such a read has found to be outdated, and any host may use it (rule L2).
+  const refuted = failed.filter(({ type, after }) => hasTentativeResult(type, after));
   const reasons = new Map<string, string>();
   for (const change of pending.toSorted((a, b) => getPosition(a) - getPosition(b))) {
     const instance = track(change);
     const deletion = deletions.get(change.host);
+    const read = refuted.find((one) => instance.loaded?.uses.includes(getResourceAddress(one)));
+    const cause = deletion && getRank(deletion) < getRank(change) ? deletion : read;
     // The dependencies of another provider's resource are not known.
     const because = !change.type.startsWith("conn3x_")
       ? `it may depend on ${(failed[0] ?? skipped[0]!).address}`
-      : deletion && getRank(deletion) < getRank(change)
-        ? `${deletion.address} failed`
+      : cause
+        ? `${cause.address} failed`
         : tracker.getBlockingReason(instance, instance.loaded?.allPredecessors ?? []);
     if (because === undefined) continue;
     reasons.set(change.address, because);

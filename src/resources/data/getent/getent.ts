@@ -60,6 +60,7 @@ const getentSettings = {
 };
 
 const passwordDatabases: readonly unknown[] = ["shadow", "gshadow"];
+const accountDatabases: readonly unknown[] = ["passwd", "group", ...passwordDatabases];
 
 export const getentKind = defineRead({
   name: "getent",
@@ -90,7 +91,7 @@ step "profile" {
     parse: parseLines,
   }),
   results(lines, { database, separator, sensitive }) {
-    const between = separator ?? (["passwd", "group", ...passwordDatabases].includes(database) ? ":" : null);
+    const between = separator ?? (accountDatabases.includes(database) ? ":" : null);
     const rows = (sensitive ? lines : lines.map((line) => maskResult(line))).map((line) =>
       between === null ? splitWords(line) : line.split(between),
     );
@@ -101,6 +102,10 @@ step "profile" {
     database?.includes("hosts") ? "/etc/hosts" : `/etc/${database}`,
     "/etc/nsswitch.conf",
   ],
+  inputs({ database, entries, sensitive_entries }) {
+    const isFound = Object.keys(entries ?? sensitive_entries ?? {}).length > 0;
+    return { paths: isFound && accountDatabases.includes(database) ? [`/etc/${database}`] : [] };
+  },
 });
 
 const passwordHashesError = errorDiagnostic(

@@ -127,4 +127,5 @@ step "motd" {
     return { ...file, ...(bytes && toContentResults(bytes, sensitive)) };
   },
   watchedPaths: ({ path, real_path }) => [path, real_path],
+  inputs: ({ path, exists }) => ({ paths: exists ? [path!] : [] }),
 });

@@ -96,6 +96,7 @@ step "generate_key" {
   }),
   results: (facts) => facts,
   watchedPaths: ({ path, real_path }) => [path, real_path],
+  inputs: ({ path, exists }) => ({ paths: exists ? [path!] : [] }),
 });
 
 /** The file types by the upper four bits of `st_mode`. See inode(7). */

@@ -10,6 +10,7 @@ import type { FactQuery } from "../fact-query.ts";
 import type { IdHooks, OccupancyHooks } from "../occupancy-hooks.ts";
 import { reportReadFailure } from "../step-lifecycle.ts";
 import type { PartialValues, Planned, SettingDeclarations, Stored } from "../typed-settings.ts";
+import type { Mentions } from "./mentions.ts";
 
 /** The options of an attribute that holds a result. A new value is neither drift nor a change since the plan. */
 export const readResult = {
@@ -25,7 +26,7 @@ export const readSettings = {
   known_in_plan: bool({
     optional: true,
     description:
-      "Whether to use the result that the plan reads, even if earlier steps may change it. The apply warns if they have. Conn3x sets it if a `for_each` uses the result. Defaults to `false`.",
+      "With `true`, the later steps use the result that the plan reads, and the apply warns if it has changed. With `false`, the result is unknown after any change that can affect it. By default, it is unknown only after a likely cause. Conn3x sets it to `true` if a `for_each` uses the result.",
   }),
   outdated: bool({
     computed: true,
@@ -80,6 +81,11 @@ interface ReadDefinition<S, F, Q extends Plain> extends CommonDefinition<S> {
   readonly warnings?: (object: Stored<NoInfer<S>>) => Problems;
   /** Returns the paths on which the results depend. Without this hook, any change of the host can affect them. */
   readonly watchedPaths?: (object: Stored<NoInfer<S>>) => readonly (string | null)[];
+  /**
+   * Returns the existing files that the results come from, and the words of the read's command. Without such a file, every
+   * change that can affect the results makes them unknown (rule L2).
+   */
+  readonly inputs?: (object: Stored<NoInfer<S>>) => Partial<Mentions> | undefined;
   /** Returns the accounts that the read needs. */
   readonly claims?: OccupancyHooks<NoInfer<S>, NoInfer<F>>["claims"];
   readonly display?: DisplayHooks<NoInfer<S>>;
@@ -92,6 +98,7 @@ export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
   results,
   warnings,
   watchedPaths,
+  inputs,
   claims,
   ...common
 }: ReadDefinition<S, F, Q>): ReturnType<typeof defineStep> {
@@ -112,8 +119,9 @@ export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
   const { drift: _, ...blocks } = kind.schema.blocks;
   const listWatchedPaths = (object: PlainObject) =>
     watchedPaths?.(object as Stored<S>).filter((path) => path !== null);
+  const findInputs = (object: PlainObject) => ({ paths: [], words: [], ...inputs?.(object as Stored<S>) });
   return {
     ...omitRollbackSettings({ ...kind, schema: { ...kind.schema, blocks } }),
-    liveRead: { results: names, listWatchedPaths, listWarnings },
+    liveRead: { results: names, listWatchedPaths, findInputs, listWarnings },
   };
 }

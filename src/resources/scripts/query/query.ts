@@ -9,6 +9,7 @@ import {
   maskedResult,
   number,
   type Planned,
+  parseCommandInputs,
   publicResult,
   type ReadResult,
   readResult,
@@ -127,6 +128,11 @@ step "report" {
     exit_code: status,
     ...(sensitive ? { sensitive_stdout: stdout, sensitive_stderr: stderr } : { stdout, stderr }),
   }),
+  inputs(object) {
+    // Without any output, the files that the command names may be missing.
+    const hasOutput = object.exit_code === 0 && Boolean(object.stdout ?? object.sensitive_stdout);
+    return hasOutput ? parseCommandInputs(commandText(object)) : undefined;
+  },
   warnings({ warning, stdout, sensitive_stdout }) {
     if (warning === null || !(stdout ?? sensitive_stdout)?.trim()) return [];
     const detail = stdout === null ? warning : `${warning} ${excerpt(stdout.trim())}`;
