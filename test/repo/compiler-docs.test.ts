@@ -71,11 +71,11 @@ describe.each([
   });
 });
 
-it("docs/reference/ssh.md lists every login setting", () => {
+it("docs/reference/ssh.md lists every login setting that users can set", () => {
   const rows = readPage("docs/reference/ssh.md")
     .split("\n## ")[0]!
     .matchAll(/^\| `([a-z_]+)/gm);
   const { ssh } = kinds.get("conn3x_file")!.schema.blocks;
-  const settings = Object.keys(ssh!.attributes);
+  const settings = Object.keys(ssh!.attributes).filter((name) => !ssh!.attributes[name]!.internal);
   expect([...rows].map(([, name]) => name).sort()).toEqual([...settings].sort());
 });
