@@ -15,11 +15,20 @@ import { memoize } from "../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { Value } from "../../values/value.ts";
+import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
+import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { expandByHost } from "../evaluate/resources/expand-by-host.ts";
-import { getInstanceBindings, hasKey } from "../evaluate/resources/instance-expansion.ts";
+import {
+  getInstanceBindings,
+  hasKey,
+  type InstanceExpansion,
+  listInstanceKeys,
+} from "../evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { getRevision } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/instance-config.ts";
+import { withInstanceLocation } from "../plan/instance-diagnostics.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { type ApplyContext, locateDiagnostics, reportAll } from "./apply-context.ts";
@@ -40,9 +49,10 @@ export async function checkOutdatedReads(
   instance: PlannedInstance,
 ): Promise<Diagnostic | undefined> {
   const earlier = new Set(instance.loaded!.allPredecessors);
-  const unchanged = groupByHost(context.decided)
-    .get(instance.subject.host)!
-    .filter(({ resource, decision }) => decision.action === "none" && earlier.has(resource));
+  const onHost = groupByHost(context.decided).get(instance.subject.host) ?? [];
+  const unchanged = onHost.filter(
+    ({ resource, decision }) => decision.action === "none" && earlier.has(resource),
+  );
   return findFirstError(context, [...unchanged, instance]);
 }
 
@@ -50,37 +60,56 @@ export async function checkOutdatedReads(
 export async function reportOutdatedReads(context: ApplyContext): Promise<void> {
   const { failureTracker, decided } = context;
   if (failureTracker.outdatedReads.size === 0) return;
-  for (const instances of groupByHost(decided).values()) {
+  const missing = findMissingInstances(context);
+  for (const [host, instances] of groupByHost(decided)) {
     if (instances.some((instance) => failureTracker.blocksHost(instance))) continue;
-    const error = await findFirstError(context, instances);
+    const error = (await findFirstError(context, instances)) ?? missing.get(host);
     if (error !== undefined) reportAll(context, [error]);
   }
 }
 
-const groupByHost = memoize(({ others }: PlanningResult) =>
-  Map.groupBy(others, ({ subject }) => subject.host),
+/** Returns the instances of each host. An unselected instance has not been planned, so it cannot be outdated. */
+const groupByHost = memoize(({ others, isSelected }: PlanningResult) =>
+  Map.groupBy(
+    others.filter(({ resource, subject }) => isSelected(resource, subject)),
+    ({ subject }) => subject.host,
+  ),
 );
+
+/** Returns an error for each host on which an outdated read has added a key to the `for_each` of a step. */
+function findMissingInstances(context: ApplyContext): ReadonlyMap<string | undefined, Diagnostic> {
+  const { expansions, isSelected } = context.decided;
+  const errors = new Map<string | undefined, Diagnostic>();
+  for (const [address, planned] of expansions) {
+    const loaded = context.loaded.resources.get(address)!;
+    const read = findOutdatedRead(context, loaded);
+    const current = read === undefined ? undefined : expandAgain(context, loaded);
+    if (read === undefined || current === undefined) continue;
+    for (const key of listInstanceKeys(current)) {
+      const subject = getInstanceSubject(loaded.resource, address, key, current);
+      if (hasKey(planned, key) || !isSelected(address, subject)) continue;
+      const error = outdatedResultError(displayName(subject), read);
+      errors.getOrInsert(subject.host, withInstanceLocation(subject, loaded.resource, error));
+    }
+  }
+  return errors;
+}
 
 async function findFirstError(
   context: ApplyContext,
   instances: readonly PlannedInstance[],
 ): Promise<Diagnostic | undefined> {
   for (const instance of instances) {
-    const read = findOutdatedRead(context, instance);
+    const read = findOutdatedRead(context, instance.loaded!);
     if (read === undefined || (await isPlanValid(context, instance))) continue;
     return locateDiagnostics(instance, [outdatedResultError(displayName(instance.subject), read)])[0];
   }
   return undefined;
 }
 
-/** Returns the name of an outdated read that an instance may use. An unselected instance has no references. */
-function findOutdatedRead(
-  { failureTracker }: ApplyContext,
-  { decision, accesses, loaded }: PlannedInstance,
-): string | undefined {
-  const used = decision.action === "none" ? accesses.map(({ resource }) => resource) : loaded!.uses;
-  return used.map((resource) => failureTracker.outdatedReads.get(resource)).find(Boolean);
-}
+/** Returns the name of an outdated read that a resource uses, either in its settings or in its `for_each`. */
+const findOutdatedRead = ({ failureTracker }: ApplyContext, { uses }: LoadedResource): string | undefined =>
+  uses.map((resource) => failureTracker.outdatedReads.get(resource)).find(Boolean);
 
 /** Checks whether the current values lead to the plan of an instance. An unknown value contradicts nothing. */
 async function isPlanValid(context: ApplyContext, instance: PlannedInstance): Promise<boolean> {
@@ -108,16 +137,36 @@ async function isPlanValid(context: ApplyContext, instance: PlannedInstance): Pr
   return keepsRevision || now.reasons.every(({ kind }) => kind === "invalidated");
 }
 
-/** Evaluates a step's own `for_each` again. Returns undefined if it no longer has the key of the instance. */
+/** Returns the current `each` of an instance, or undefined if the `for_each` of its step no longer has its key. */
 function findCurrentBindings(
-  { scopes }: ApplyContext,
-  { loaded, subject, self, key }: PlannedInstance,
+  context: ApplyContext,
+  { loaded, self, key }: PlannedInstance,
 ): InstanceBindings | undefined {
-  if (subject.ownKey === undefined) return self;
-  const scope = scopes.scope({}, undefined, loaded!.module);
-  const { expansion } = expandByHost(loaded!.resource, scope, () => []);
+  const expansion = expandAgain(context, loaded!);
   if (expansion === undefined) return self;
   return hasKey(expansion, key) ? getInstanceBindings(expansion, key) : undefined;
+}
+
+const getExpansionCache = memoize(
+  (_: ResourceValueStore) => new Map<string, { version: number; expansion: InstanceExpansion | undefined }>(),
+);
+
+/**
+ * Evaluates a step's own `for_each` with the current values, and returns undefined if it has none or is invalid. The
+ * result covers all hosts, so it is reused until a value changes.
+ */
+function expandAgain(
+  { scopes, values }: ApplyContext,
+  { resource, module, uses }: LoadedResource,
+): InstanceExpansion | undefined {
+  if (!resource.origin?.ownKeys) return undefined;
+  const cache = getExpansionCache(values);
+  const version = uses.reduce((sum, used) => sum + values.version(used), 0);
+  const cached = cache.get(resource.address);
+  if (cached?.version === version) return cached.expansion;
+  const { expansion } = expandByHost(resource, scopes.scope({}, undefined, module), () => []);
+  cache.set(resource.address, { version, expansion });
+  return expansion;
 }
 
 const isDisabled = (config: Value): boolean => isSkippedByCondition(getFields(config)!) === true;

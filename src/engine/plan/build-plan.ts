@@ -169,6 +169,7 @@ const emptyPlanResult = {
   unappliedNotifiers: [],
   skippedRunOnceSteps: new Map(),
   excludedHandlers: new Map(),
+  isSelected: () => true,
   expansions: new Map(),
   hostSchedules: new Map(),
   forgotten: new Set<string>(),

@@ -6,6 +6,7 @@ import { compareText } from "../../values/set-order.ts";
 import type { Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
+import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
 import { type HostRolloutSchedule, toPlanRollouts } from "../rollout/host-schedule.ts";
@@ -48,6 +49,8 @@ export interface PlanningResult {
   readonly skippedRunOnceSteps: ReadonlyMap<InstanceToPlan, Value>;
   /** The handlers in the state that this run excludes, by host. */
   readonly excludedHandlers: ReadonlyMap<string | undefined, readonly PlannedInstance[]>;
+  /** Checks whether options such as `-limit` include an instance of a resource in this run. */
+  readonly isSelected: (resource: string, subject: InstanceIdentity) => boolean;
   readonly expansions: ReadonlyMap<string, InstanceExpansion>;
   /**
    * The order and batches in which hosts are applied, keyed by the name of the `circuit` block. A block has no entry if
@@ -141,6 +144,7 @@ export async function assemblePlan(
     reads,
     unappliedNotifiers,
     skippedRunOnceSteps: unapplied.skipped,
+    isSelected: (resource, subject) => selection.includes(resource, subject),
     excludedHandlers: Map.groupBy(
       others.filter(
         ({ resource, subject }) => subject.role === "handler" && !selection.includes(resource, subject),

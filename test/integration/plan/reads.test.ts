@@ -119,6 +119,34 @@ describe.for(Object.entries(reads))("keys that hosts exchange with %s", ([, read
   });
 });
 
+describe("a for_each over a result that changes unexpectedly", () => {
+  const rotate = command("rotate", "ROOT/tool", 'when = host.name == "h1"');
+  const copies = (forEach: string) =>
+    step(
+      "copies",
+      "file",
+      [`path = "${at("copy.${each.key}")}"`, "content = each.value"],
+      `for_each = ${forEach}`,
+    );
+  const contents = "{ for name, one in circuit.c.steps.public : name => one.content }";
+  const newKeys =
+    'toset([for word in split("\\n", circuit.c.steps.public["h1"].content) : word if word == "new"])';
+
+  test.for([
+    ["a value", contents, "h2.copy.h1", "new\n"],
+    ["a new key", newKeys, "h2.copy.new", "new"],
+  ] as const)("stops the hosts that lack %s", async ([, forEach, name, content]) => {
+    const local = setUp();
+    await local.run(key + readFile("key.pub"));
+    await local.run(key + readFile("key.pub") + copies(forEach));
+    local.write("tool", `echo new >${local.path("h1.key.pub")}`);
+    const edited = key + rotate + readFile("key.pub") + copies(forEach);
+    expect(await local.run(edited)).toEqual([changed("h1"), changed("h2")]);
+    expect(await local.run(edited)).toEqual([]);
+    expect(local.read(name)).toBe(content);
+  });
+});
+
 describe("a file that exists already", () => {
   const copy = file("copy", "step.public.content");
 
