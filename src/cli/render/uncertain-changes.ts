@@ -2,9 +2,13 @@
 
 import type { PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
+import { hasOtherNotifiers } from "../../revision/handlers/compare-triggers.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { type Plain, toPlain } from "../../values/plain-data.ts";
+import type { Value } from "../../values/value.ts";
 
 /**
  * Returns the changes that only take place if an unknown value turns out to differ from the stored one, together with the
@@ -32,7 +36,15 @@ function mayBeUnneeded(change: PlannedChange): boolean {
   const { action, reasons, edits, drift } = change.decision;
   if (action !== "update" && action !== "replace") return false;
   if (reasons.length === 0 || drift.length > 0 || getActionPhase(change) !== undefined) return false;
+  // The reasons of a handler name neither its new steps nor its removed ones.
+  if (change.role === "handler" && hasOtherNotifiers(getTriggers(change.before), getTriggers(change.after)))
+    return false;
   return edits.every(({ after }) => after !== undefined && !isWhollyKnown(after));
+}
+
+function getTriggers(handler: Value): Plain {
+  const triggers = getPath(handler, at("triggers"));
+  return triggers === undefined ? null : toPlain(triggers);
 }
 
 /** Formats the count of the hosts that have only uncertain changes, as a clause that follows `2 of 5 hosts will change`. */

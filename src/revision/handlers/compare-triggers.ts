@@ -57,6 +57,17 @@ export function announcesChange(before: Plain, after: Plain): boolean {
   return now.length < old.length || !now.every(isPast);
 }
 
+/** Checks whether a notifying step or one of its keys has been added or removed. An unknown entry counts as unchanged. */
+export function hasOtherNotifiers(before: Plain, after: Plain): boolean {
+  if (!isCollection(before) || !isCollection(after)) return false;
+  const old = Object.values(before);
+  const now = Object.values(after);
+  return old.length !== now.length || old.some((entry, i) => hasOtherNotifiers(entry, now[i]!));
+}
+
+const isCollection = (entry: Plain): entry is readonly Plain[] | PlainObject =>
+  Array.isArray(entry) || isPlainObject(entry);
+
 const listEntries = (entry: Plain): readonly Plain[] =>
   Array.isArray(entry) || isPlainObject(entry)
     ? Object.values(entry).flatMap(listEntries)

@@ -119,6 +119,19 @@ describe.for(Object.entries(reads))("keys that hosts exchange with %s", ([, read
   });
 });
 
+test("a handler is certain to run if a new or removed step notifies it besides an uncertain one", async () => {
+  const local = setUp(["h1"]);
+  const extra = file("extra", '"x"', "notify = [handler.reload]");
+  const rotate = command("rotate", `echo new >${at("key.pub")}`);
+  await local.run(exchange(reads.read_file, 1));
+  const added = await local.shown(exchange(reads.read_file, 1, rotate, extra));
+  expect(added).toMatch(/! reload .* will run because its triggers changed\n/);
+  await local.run(exchange(reads.read_file, 1, "", extra));
+  const removed = await local.shown(exchange(reads.read_file, 1, rotate));
+  expect(removed).toMatch(/! reload .* will run because extra was removed\n/);
+  expect(removed).toMatch(/~ peers .* may change because/);
+});
+
 describe("a for_each over a result that changes unexpectedly", () => {
   const rotate = command("rotate", "ROOT/tool", 'when = host.name == "h1"');
   const copies = (forEach: string) =>

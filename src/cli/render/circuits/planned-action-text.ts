@@ -56,6 +56,8 @@ export interface PlanRowContext {
   readonly name: (address: string) => string;
   /** Returns the effect that the plan shows for a resource address, if it has a change. */
   readonly effectOf: (address: string) => ChangeEffect | undefined;
+  /** Checks whether the change at an address may turn out to be unneeded. By default, every change is certain. */
+  readonly isUncertain?: (address: string) => boolean;
   /** The names of the deleted steps that used to trigger this step or handler. */
   readonly removed: readonly string[];
   readonly tense: ActionVerbTense;
@@ -296,9 +298,11 @@ const joinReasonClauses = (reasons: readonly Reason[], context: PlanRowContext):
 
 function describeRowReason(
   reason: Reason,
-  { name, effectOf, removed, tense }: PlanRowContext,
+  { name, effectOf, isUncertain, removed, tense }: PlanRowContext,
 ): string | undefined {
-  return describeReason(reason, (dependencies) => {
+  return describeReason(reason, (causes) => {
+    // A step that only may change is not the reason for a certain run.
+    const dependencies = tense === "future" ? causes.filter((one) => !isUncertain?.(one)) : causes;
     if (dependencies.length === 0)
       return removed.length === 0 ? "its triggers changed" : describeRemovedSteps(removed);
     // A step that is up to date can still get a new revision, for example if its host has a new address (rule C5).

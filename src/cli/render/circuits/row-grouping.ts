@@ -96,6 +96,10 @@ export function createPlanListing(
     const other = changesByAddress.get(address);
     return other && classifyEffect(other);
   };
+  const isUncertain = (address: string) => {
+    const other = changesByAddress.get(address);
+    return other !== undefined && uncertain.has(other);
+  };
   const describe = (planned: PlannedChange, expand: boolean): InstanceDisplayDetails => {
     const effect = classifyEffect(planned);
     if (effect === "none") return describeUnchanged(planned);
@@ -108,6 +112,8 @@ export function createPlanListing(
       why: describeRowAction(change, effect, {
         name,
         effectOf,
+        // A maintenance begins even for an uncertain change, so its actions name that change.
+        ...(getActionPhase(planned) === undefined && { isUncertain }),
         removed: [...new Set(causes(planned).map(name))],
         tense: uncertain.has(planned) ? "possible" : tense,
       }),
