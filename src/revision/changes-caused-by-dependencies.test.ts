@@ -41,8 +41,12 @@ describe("a step", () => {
   test("includes dependencies that are recreated because they were deleted or their host was rebuilt", () => {
     const triggered = decision("replace", { kind: "triggers" });
     const again = cause("a", decision("create", { kind: "gone", rebuilt: true }));
-    expect(withCauses(triggered, true, referencesTo(again, cause("b", created))).reasons).toEqual([
+    expect(withCauses(triggered, false, referencesTo(again, cause("b", created))).reasons).toEqual([
       { kind: "triggers", dependencies: ["a"] },
+    ]);
+    // A new step also notifies a handler.
+    expect(withCauses(triggered, true, referencesTo(again, cause("b", created))).reasons).toEqual([
+      { kind: "triggers", dependencies: ["a", "b"] },
     ]);
   });
 

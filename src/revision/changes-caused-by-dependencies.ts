@@ -6,6 +6,7 @@ import type { Value } from "../values/value.ts";
 import { getMaintenancePhase } from "./handlers/maintenance-action.ts";
 import { isMarkedAsPending } from "./handlers/markers.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
+import { isSkipped } from "./skipped-instances.ts";
 
 /** A resource instance that another resource depends on, and the change that is planned for it. */
 export interface ReferencedInstance {
@@ -74,7 +75,8 @@ export function withCauses(
   if (!decision.reasons.some(({ kind }) => dependencyReasonKinds.has(kind))) return decision;
   const isNotified = isHandler && decision.reasons.some(({ kind }) => kind === "triggers");
   const changing = references.changing().filter((cause) => !(isNotified && keepsRevision(cause)));
-  const dependencies = sortedAddresses([...changing, ...references.all().filter(isRecreated)]);
+  const created = references.all().filter((cause) => isRecreated(cause) || (isNotified && isNewStep(cause)));
+  const dependencies = sortedAddresses([...changing, ...created]);
   if (dependencies.length === 0) return decision;
   const reasons = decision.reasons.map((reason) =>
     dependencyReasonKinds.has(reason.kind) && reason.dependencies === undefined
@@ -104,6 +106,8 @@ const keepsRevision = ({ decision: { action }, after }: ReferencedInstance): boo
 
 const isNew = ({ decision: { action, reasons } }: Pick<ReferencedInstance, "decision">): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "create");
+
+const isNewStep = (cause: ReferencedInstance): boolean => isNew(cause) && !isSkipped(cause.after);
 
 /**
  * Checks whether a resource will be recreated because it was deleted outside Conn3x or its host was rebuilt. This

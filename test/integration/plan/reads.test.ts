@@ -125,7 +125,7 @@ test("a handler is certain to run if a new or removed step notifies it besides a
   const rotate = command("rotate", `echo new >${at("key.pub")}`);
   await local.run(exchange(reads.read_file, 1));
   const added = await local.shown(exchange(reads.read_file, 1, rotate, extra));
-  expect(added).toMatch(/! reload .* will run because its triggers changed\n/);
+  expect(added).toMatch(/! reload .* will run because extra will change\n/);
   await local.run(exchange(reads.read_file, 1, "", extra));
   const removed = await local.shown(exchange(reads.read_file, 1, rotate));
   expect(removed).toMatch(/! reload .* will run because extra was removed\n/);

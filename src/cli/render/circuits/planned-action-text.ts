@@ -58,6 +58,8 @@ export interface PlanRowContext {
   readonly effectOf: (address: string) => ChangeEffect | undefined;
   /** Checks whether the change at an address may turn out to be unneeded. By default, every change is certain. */
   readonly isUncertain?: (address: string) => boolean;
+  /** Checks whether the change at an address is a new command that its run condition may skip. */
+  readonly mayBeSkipped?: (address: string) => boolean;
   /** The names of the deleted steps that used to trigger this step or handler. */
   readonly removed: readonly string[];
   readonly tense: ActionVerbTense;
@@ -211,7 +213,8 @@ function describeStateUpdate(
 const describeSkipReason = (change: PlannedChange): string =>
   change.role === "handler" && getActionPhase(change) === undefined ? "no step notifies it" : whenFalseReason;
 
-function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
+function describeRun(change: PlannedChange, why: string, context: PlanRowContext): string {
+  const { removed, tense } = context;
   const { decision, role } = change;
   const { run, reboot } = verbs[tense];
   const { cause, moment } = role === "handler" ? decideHandlerRun(change) : {};
@@ -223,6 +226,8 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
       run,
       removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),
     );
+  const guarded = cause === "triggers" ? describeGuardedCauses(change, context) : undefined;
+  if (guarded !== undefined) return guarded;
   // Only a computed hash of the Ansible files has changed, which the decision does not list as a reason.
   if (why === "" && decision.action === "update" && runsAnsible(change.type))
     return withReason(`${run} again`, "its files or inputs changed");
@@ -232,6 +237,23 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
   const condition = describeRunConditions(change);
   return `${text}${condition && `, ${condition}`}${tense === "past" ? "" : describeEarlierRun(change)}`;
 }
+
+/** Describes the run of a handler whose only causes are new commands with a run condition. Returns undefined otherwise. */
+function describeGuardedCauses(
+  { decision }: PlannedChange,
+  { name, mayBeSkipped, removed, tense }: PlanRowContext,
+): string | undefined {
+  if (tense !== "future" || mayBeSkipped === undefined) return undefined;
+  const causes = decision.reasons.flatMap(({ dependencies = [] }) => dependencies);
+  if (causes.length === 0 || !causes.every(mayBeSkipped)) return undefined;
+  if (removed.length > 0) return withReason(verbs.future.run, describeRemovedSteps(removed));
+  const names = [...new Set(causes.map(name))];
+  return `${verbs.future.run} if ${names.length === 1 ? names[0] : `one of ${formatNameList(names)}`} runs`;
+}
+
+/** Checks whether a change is the first run of a command whose run condition is only evaluated during the apply. */
+export const isNewGuardedCommand = (change: PlannedChange): boolean =>
+  change.decision.action === "create" && runsOnce(change.type) && describeRunConditions(change) !== "";
 
 /** Returns the condition under which a step runs, such as `unless test -e /srv/done`, or an empty string. */
 export function describeRunConditions({ role, type, after, description }: PlannedChange): string {

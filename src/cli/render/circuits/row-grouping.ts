@@ -16,7 +16,7 @@ import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { createRemovedTriggerFinder } from "./deleted-notifying-steps.ts";
 import { remainingSideEffects } from "./drift-descriptions.ts";
 import { foldBookkeeping } from "./fold-bookkeeping.ts";
-import { type ActionVerbTense, describeRowAction } from "./planned-action-text.ts";
+import { type ActionVerbTense, describeRowAction, isNewGuardedCommand } from "./planned-action-text.ts";
 import { renderRowBody } from "./row-diff-lines.ts";
 import { type InstanceDisplayStatus, stateAppearances } from "./status-labels.ts";
 import { objectTitle } from "./step-title.ts";
@@ -100,6 +100,10 @@ export function createPlanListing(
     const other = changesByAddress.get(address);
     return other !== undefined && uncertain.has(other);
   };
+  const mayBeSkipped = (address: string) => {
+    const other = changesByAddress.get(address);
+    return other !== undefined && isNewGuardedCommand(other);
+  };
   const describe = (planned: PlannedChange, expand: boolean): InstanceDisplayDetails => {
     const effect = classifyEffect(planned);
     if (effect === "none") return describeUnchanged(planned);
@@ -113,7 +117,7 @@ export function createPlanListing(
         name,
         effectOf,
         // A maintenance begins even for an uncertain change, so its actions name that change.
-        ...(getActionPhase(planned) === undefined && { isUncertain }),
+        ...(getActionPhase(planned) === undefined && { isUncertain, mayBeSkipped }),
         removed: [...new Set(causes(planned).map(name))],
         tense: uncertain.has(planned) ? "possible" : tense,
       }),
