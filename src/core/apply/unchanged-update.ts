@@ -2,6 +2,7 @@
 
 import { getRoute, getSshBlock, mayBeClone } from "../../host/login/index.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
+import { isUpToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -54,6 +55,9 @@ async function mayBeChangedSincePlan(
   { context, session, kind, request, desired, data }: DecodedStep,
   state: Value,
 ): Promise<boolean> {
+  const hasRunChangedHost = context.writes.changeCount(getRoute(session)) > 0;
+  // A new setting can change an observed value by itself, as an entry in `keep` does for a stray file.
+  if (!hasRunChangedHost && isUpToDate(request.decision)) return false;
   const prior = getFields(request.prior)!;
   const current = getFields(state)!;
   const differs = attributeEntries(kind.schema).some(([name, { observed, volatile }]) => {
@@ -64,7 +68,7 @@ async function mayBeChangedSincePlan(
     return wasManaged && !isNull(now) && !valuesEqual(before, now);
   });
   if (differs) return true;
-  if (context.writes.changeCount(getRoute(session)) === 0) return false;
+  if (!hasRunChangedHost) return false;
   const edits = await writeOnlyEdits(context.hashes, kind, request, data);
   return edits.some(({ path }) => desired[getRootName(path)] !== null);
 }
