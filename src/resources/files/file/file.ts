@@ -47,6 +47,7 @@ import {
   setIdBits,
   toOctalMode,
   toWriteOptions,
+  Unknown,
   type ValidateRequest,
   warnOfIgnoredName,
   wholeFileRead,
@@ -145,12 +146,14 @@ function checkSecretEncoding({ config, isSet }: ValidateRequest<FileSettings>): 
   return [errorAt("secret_content", "invalid-value", "Invalid value", detail)];
 }
 
-function checkDefaultMode({ isSet }: ValidateRequest<FileSettings>): Problems {
-  if (isSet("default_mode") && isSet("mode")) {
+function checkDefaultMode({ config, isSet }: ValidateRequest<FileSettings>): Problems {
+  // An unknown value may turn out to be null.
+  const isUsed = (name: keyof FileSettings) => isSet(name) && !(config[name] instanceof Unknown);
+  if (isUsed("default_mode") && isUsed("mode")) {
     const detail = 'Set either "mode" or "default_mode". Only "mode" also applies to a file with a secret.';
     return [errorAt("default_mode", "invalid-value", "Invalid value", detail)];
   }
-  if (isSet("default_mode") || !isSet("private_group")) return undefined;
+  if (isSet("default_mode") || !isUsed("private_group")) return undefined;
   const detail =
     '"private_group" applies only together with "default_mode". Otherwise, set "mode" and "group".';
   return [errorAt("private_group", "missing-argument", "Missing default mode", detail)];
