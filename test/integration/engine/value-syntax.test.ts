@@ -25,7 +25,7 @@ const exempt = [
   /^(?:link\.target|git\..*|archive\.(?:include|exclude)|python_environment\.python)$/,
   /^release_directory\.(?:repository|ref|signed_by|exclude|shared)$/,
   /^(?:postgresql|mysql)_/,
-  /\.(?:create_|key_)?(?:owner|group)$/,
+  /\.(?:create_|key_|private_)?(?:owner|group)$/,
   // fstab(5), with white space escaped.
   /^mount\./,
 ];
