@@ -15,7 +15,7 @@ const maxOutputLines = 10;
 /** Returns the error for content that its program rejects. */
 export function invalidContentError({ text, output = [] }: GuardFinding): Diagnostic {
   const messages = output.slice(0, maxOutputLines).map((line) => markOutput(line));
-  const detail = [text, ...messages.map((line) => `  ${line}`)].join("\n");
+  const detail = [markOutput(text), ...messages.map((line) => `  ${line}`)].join("\n");
   return errorDiagnostic("guarded-file-rejected", "Invalid system configuration", detail);
 }
 
@@ -29,7 +29,8 @@ export function accessWarning(
   { affectsLogin }: Pick<GuardedChange, "affectsLogin">,
   { isHeld = false }: { readonly isHeld?: boolean } = {},
 ): Diagnostic {
-  const detail = `${text} ${describeProtection(affectsLogin, isHeld)}`;
+  // A finding names values of the file, such as a port, so it is masked like the output of a program.
+  const detail = markOutput(`${text} ${describeProtection(affectsLogin, isHeld)}`);
   return type === "lockout"
     ? warningDiagnostic("login-access-removed", "Change removes access for the current login", detail)
     : warningDiagnostic("access-not-verified", "Change may make the host unreachable", detail);
