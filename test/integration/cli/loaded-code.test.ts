@@ -59,8 +59,8 @@ test("each command compiles the recorded kilobytes, rounded up to 50", async () 
   expect(sizes).toMatchInlineSnapshot(`
     {
       "completion bash": 250,
-      "help": 200,
-      "plan": 2900,
+      "help": 250,
+      "plan": 2950,
       "validate": 1650,
     }
   `);
