@@ -95,6 +95,8 @@ export function defineConfigurationTests(fixture: ContractTestFixture): void {
   test("does not change the host during a plan or refresh", async () => {
     const list = `ls -laiRc '${root()}'`;
     const expectHostUnchanged = async (work: () => Promise<unknown>) => {
+      // An apply deletes its records from the host when it ends, and here only the next phase ends it.
+      await provider().begin?.();
       expect(await stage().shell(`${list} >'${root()}.before'`)).toBe(0);
       await work();
       expect(await stage().shell(`${list} | cmp - '${root()}.before'`)).toBe(0);
