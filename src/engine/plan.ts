@@ -193,6 +193,10 @@ export const isStateUpkeep = ({ decision, type, before, after }: PlannedChange):
     ? decision.reasons.some(({ keyRemoved }) => keyRemoved) && declaresAbsence(type, before)
     : decision.action === "update" && isLiveReadType(type) && isWhollyKnown(after);
 
+/** Checks whether the selection of a partial run leaves out a step, or some of its instances. */
+export const omitsSteps = (coverage: SelectedStepAndHostCounts | undefined): boolean =>
+  coverage !== undefined && (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances === true);
+
 /** Checks whether a change is an update of the state alone. The provider changes `revision` if an update touches the host. */
 export function updatesOnlyState({ decision, before, after }: PlannedChange): boolean {
   const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));

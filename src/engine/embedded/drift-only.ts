@@ -18,7 +18,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import { withoutReads } from "../event.ts";
-import { isStateUpkeep, type Plan, type PlannedChange, updatesOnlyState } from "../plan.ts";
+import { isStateUpkeep, omitsSteps, type Plan, type PlannedChange, updatesOnlyState } from "../plan.ts";
 import type { RunOptions } from "../run-options.ts";
 import { copiesOtherSteps, listUserEdits, listUserReasons } from "../user-reasons.ts";
 import { createFailedRun, type RunAwaitingApply } from "./run.ts";
@@ -70,9 +70,7 @@ export async function startDriftOnlyRun(
 
 function findObstacles({ changes, coverage }: Plan, isRefreshed: boolean): readonly Obstacle[] {
   // The edit of a step that the user has not selected shows only in the settings that other steps copy from it.
-  const omitsSteps =
-    coverage !== undefined && (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances);
-  const mayHideEdits = omitsSteps && !isRefreshed;
+  const mayHideEdits = omitsSteps(coverage) && !isRefreshed;
   return changes
     .flatMap((change) => {
       const reason =

@@ -21,7 +21,7 @@ import { removeExtraSlashes } from "../../values/host-path.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { getFields, isElements, rebuild } from "../../values/nested-values.ts";
 import { nullValue, type Value } from "../../values/value.ts";
-import type { PlannedChange, SelectedStepAndHostCounts } from "../plan.ts";
+import { omitsSteps, type PlannedChange, type SelectedStepAndHostCounts } from "../plan.ts";
 
 /** The parts of a planned change that determine whether its diffs are shown. */
 export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "decision"> &
@@ -44,9 +44,6 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
   if (!planned.some((change) => change.decision.fileDiffs || quotesExistingContent(change))) return planned;
   const listNames = createPathResolver(realNames);
   const changes = withholdExistingContent(planned, foreign, listNames);
-  const omitsSteps =
-    coverage !== undefined &&
-    (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances === true);
   const withSecrets = [...changes, ...foreign].filter((change) => listSecrets(change).length > 0);
   const filesWithSecrets = new Set(withSecrets.flatMap(listPaths).flatMap(listNames));
   const writeOnlyFiles = new Set(
@@ -69,7 +66,7 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(
       const names = listNames(removeExtraSlashes(diff.path ?? ""));
       const mayQuoteSecret =
         diff.removedLines > 0 &&
-        (omitsSteps ||
+        (omitsSteps(coverage) ||
           names.some((name) => filesWithSecrets.has(name)) ||
           secretLines.some((line) => quoted.includes(line)));
       if (secrets.length === 0 && !mayQuoteSecret) return diff;
