@@ -20,6 +20,7 @@ import { isUpToDate, upToDate } from "../../revision/forecast.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { unmarkDeep } from "../../values/marks.ts";
+import { once } from "../../values/memoize.ts";
 import { getFields, getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -120,11 +121,13 @@ async function obtainResults(
   const isCurrent = decision.action === "none" && isSettled;
   // OpenTofu and Terraform plan again during the apply, and would reject a result that has changed in between.
   const isDeferred = context.engine !== "embedded";
-  const followsChange = estimate(withValues(planned, kind.liveRead.results, nullValue)) !== "none";
+  const followsChange = once(
+    () => estimate(withValues(planned, kind.liveRead.results, nullValue)) !== "none",
+  );
   // A refusal is certain unless an earlier change may affect the file.
   const rateRefusals = (diagnostics: readonly Diagnostic[]): readonly Diagnostic[] =>
-    diagnostics.map((one) => (isRefusal(one) && !followsChange ? { ...one, severity: "error" } : one));
-  if (!isCurrent && !isPinned && (isDeferred || followsChange)) {
+    diagnostics.map((one) => (isRefusal(one) && !followsChange() ? { ...one, severity: "error" } : one));
+  if (!isCurrent && !isPinned && (isDeferred || followsChange())) {
     const checksRefusal = !isCheckoutUntrusted() && mayRefuse(kind, planned);
     const early = checksRefusal ? await readHost(context, kind, planned, config) : undefined;
     return { diagnostics: rateRefusals(early?.diagnostics.filter(isRefusal) ?? []) };
