@@ -36,7 +36,7 @@ function mayBeUnneeded(change: PlannedChange): boolean {
   const { action, reasons, edits, drift } = change.decision;
   if (action !== "update" && action !== "replace") return false;
   if (reasons.length === 0 || drift.length > 0 || getActionPhase(change) !== undefined) return false;
-  // The reasons of a handler name neither its new steps nor its removed ones.
+  // The reasons of a handler name neither a removed step nor an unchanged one that has gained a `notify`.
   if (change.role === "handler" && hasOtherNotifiers(getTriggers(change.before), getTriggers(change.after)))
     return false;
   return edits.every(({ after }) => after !== undefined && !isWhollyKnown(after));
