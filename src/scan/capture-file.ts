@@ -3,10 +3,10 @@ import { isUtf8 } from "node:buffer";
 import { posix } from "node:path";
 import type { PathMetadata, SurveyedFile } from "../survey/index.ts";
 import { formatMode } from "../values/file-mode.ts";
+import type { SecretLocator, SecretRange } from "../values/secrets/locate-secrets.ts";
 import { parseUnitPath } from "./assign-service.ts";
 import type { CapturedStep, Omission, Secret } from "./capture.ts";
 import { deriveLineEdits, getLineKey } from "./derive-line-edits.ts";
-import type { SecretLocator, SecretRange } from "./locate-secrets.ts";
 import { describePath, toIdentifier, UniqueNames } from "./names.ts";
 
 /** A step for a file. Its ID and name default to those of the path. */

@@ -1,22 +1,23 @@
 /** @module Converts the survey of one host to steps. */
 import { posix } from "node:path";
-import { getCronProgram, listFindings, type Survey, type SurveyedUser } from "../survey/index.ts";
+import {
+  getCronProgram,
+  groupKeys,
+  isOrphaned,
+  listFindings,
+  type Survey,
+  type SurveyedUser,
+  select,
+  selectUnits,
+} from "../survey/index.ts";
 import { formatMode } from "../values/file-mode.ts";
+import type { SecretLocator } from "../values/secrets/locate-secrets.ts";
 import { compareText } from "../values/set-order.ts";
 import { ServiceIndex } from "./assign-service.ts";
-import {
-  type Capture,
-  type CapturedStep,
-  isLiteral,
-  isOrphaned,
-  type Omission,
-  type Result,
-  select,
-} from "./capture.ts";
+import { type Capture, type CapturedStep, isLiteral, type Omission, type Result } from "./capture.ts";
 import { captureFile, isCloudInitRule, unreadReason } from "./capture-file.ts";
 import { captureFirewall } from "./capture-firewall.ts";
 import { captureAlternative, capturePackages } from "./capture-packages.ts";
-import type { SecretLocator } from "./locate-secrets.ts";
 import { describePath, toIdentifier, UniqueNames } from "./names.ts";
 
 /** Returns the steps that reproduce a host, and the objects that they leave out. */
@@ -111,21 +112,10 @@ function withTimezone(results: readonly Result[], survey: Survey): readonly Resu
   ];
 }
 
-/** Returns the services that the captured packages and their dependencies have started. A step detects that one has stopped. */
-function listPackagedServices(survey: Survey) {
-  const names = new Set(select(survey, "package").map(({ name }) => name));
-  for (const name of names)
-    for (const next of survey.packages.get(name)?.depends ?? [])
-      if (!survey.packages.get(next)?.isBase) names.add(next);
-  return survey.stockServices.filter(({ name }) => names.has(survey.runningUnits.get(name) ?? ""));
-}
-
 /** Adds the state of each unit to the step that writes the unit, or else to a step of its own. */
 function withUnitStates(files: readonly Result[], survey: Survey, services: ServiceIndex): readonly Result[] {
   const results = [...files];
-  for (const { name, status, isRunning } of [...select(survey, "unit"), ...listPackagedServices(survey)].sort(
-    (a, b) => compareText(a.name, b.name),
-  )) {
+  for (const { name, status, isRunning } of selectUnits(survey)) {
     // A unit that is enabled but stopped may have finished its work, so its state is left open.
     const running = isRunning === (status === "enabled") ? isRunning : undefined;
     const state = status === "masked" ? { masked: true } : { enabled: status === "enabled", running };
@@ -277,11 +267,7 @@ function findCloudInitKeys(survey: Survey): (user: string, key: string) => boole
 
 function captureKeys(survey: Survey): readonly Result[] {
   const isFromCloudInit = findCloudInitKeys(survey);
-  const lines = Map.groupBy(
-    select(survey, "key"),
-    ({ user, path, key }) => `${user} ${path} ${key.split(/\s+/, 2).join(" ")}`,
-  );
-  return [...lines].map(([id, same]): Result => {
+  return [...groupKeys(survey)].map(([id, same]): Result => {
     const { user, file, path, key, options } = same[0]!;
     const comment = key.split(/\s+/).slice(2).join(" ");
     if (same.some((one) => one.options !== options))

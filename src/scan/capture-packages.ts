@@ -1,8 +1,8 @@
 /** @module Converts the state that the package manager keeps to steps. */
 import { posix } from "node:path";
-import type { Survey, SurveyedFile } from "../survey/index.ts";
+import { type Survey, type SurveyedFile, select } from "../survey/index.ts";
 import { compareText } from "../values/set-order.ts";
-import { type CapturedStep, type Result, select } from "./capture.ts";
+import type { CapturedStep, Result } from "./capture.ts";
 import { describePath } from "./names.ts";
 
 /** Returns the steps for the architectures, packages and diversions, and the packages that they leave out. */

@@ -1,5 +1,4 @@
 /** @module Defines the steps that reproduce one host, before they are merged with those of other hosts. */
-import type { HostObject, Survey } from "../survey/index.ts";
 import { compareText } from "../values/set-order.ts";
 
 /** A value that must not be written in clear text. It becomes a sensitive variable, or an entry of a sops file. */
@@ -79,15 +78,6 @@ export interface Omission {
 }
 
 export type Result = CapturedStep | Omission;
-
-export const isOrphaned = (object: HostObject): boolean =>
-  "isOrphaned" in object && object.isOrphaned === true;
-
-/** Returns the objects of one type that steps can reproduce. */
-export const select = <T extends HostObject["type"]>({ objects }: Survey, type: T) =>
-  objects.filter(
-    (object): object is Extract<HostObject, { type: T }> => object.type === type && !isOrphaned(object),
-  );
 
 export interface Capture {
   readonly host: string;

@@ -4,7 +4,7 @@ import type { Survey } from "../survey/index.ts";
 import { toLiteralText, withTextSecret } from "./capture-file.ts";
 import { captureHost } from "./capture-host.ts";
 import { formatReport } from "./format-report.ts";
-import { SecretLocator } from "./locate-secrets.ts";
+import { SecretLocator } from "../values/secrets/locate-secrets.ts";
 import { type Layout, MergedHosts } from "./merge-hosts.ts";
 import { getHostVariablesLocal, getSecretsLocal, type Logins, printCircuits } from "./print-circuit.ts";
 import { splitByPurpose } from "./split-by-purpose.ts";

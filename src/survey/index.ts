@@ -11,5 +11,6 @@ export type { StoredInstance } from "./compare/claims.ts";
 export { listNamedPaths } from "./compare/directories.ts";
 export type { Finding } from "./finding.ts";
 export { getCronProgram, listFindings } from "./list-findings.ts";
+export { groupKeys, isOrphaned, select, selectUnits } from "./select-objects.ts";
 export type * from "./survey.ts";
 export { surveyHost } from "./survey-host.ts";

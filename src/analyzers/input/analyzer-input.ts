@@ -30,7 +30,7 @@ import { isSameData } from "../../values/caching/same-data.ts";
 import { once } from "../../values/memoize.ts";
 import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
-import { findSecrets } from "../secret-patterns.ts";
+import { findSecrets } from "../find-secrets.ts";
 import { maskConstants } from "./mask-configuration-secrets.ts";
 import { SecretRedactor, sensitiveValue } from "./redact.ts";
 

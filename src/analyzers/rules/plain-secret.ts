@@ -1,7 +1,7 @@
 /** @module The `plain-secret` rule reports secrets that are hard-coded or not marked as sensitive. */
 import { isRevision } from "../../revision/revision.ts";
 import { at, formatPath } from "../../values/path.ts";
-import { findSecrets } from "../secret-patterns.ts";
+import { findSecrets } from "../find-secrets.ts";
 import {
   getKindName,
   getUncommentedText,

@@ -2,7 +2,7 @@
  * @module Finds the parts of a host's text that look like secrets. A missed secret would be committed to a repository, so
  * this search adds broader patterns to those of the analyzers, and dismisses fewer values.
  */
-import { secretPatterns, secretWord } from "../analyzers/secret-patterns.ts";
+import { secretPatterns, secretWord } from "./secret-patterns.ts";
 
 /** The position of a secret in a string. `end` is exclusive. */
 export interface SecretRange {
