@@ -12,6 +12,7 @@ import { createSettingsCheck } from "./adapters/embedded-only-settings.ts";
 import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
 import {
   detectApplyPhase,
+  detectConfigGeneration,
   detectDestroy,
   detectForcedReplacement,
   detectValidation,
@@ -75,5 +76,5 @@ export async function openProvider(): Promise<Provider> {
     getApplyPhase: detectApplyPhase,
   });
   for (const adapt of adapters) provider = await adapt(provider);
-  return { ...provider, isValidating: detectValidation };
+  return { ...provider, isValidating: detectValidation, isGeneratingConfig: detectConfigGeneration };
 }

@@ -27,6 +27,10 @@ export function isDestroyCommand(args: readonly string[], environment: NodeJS.Pr
   return command === "destroy" || command === "test" || hasFlag("destroy", args, environment);
 }
 
+/** Checks whether the engine that started this process generates configuration. It only affects the length of that file. */
+export const detectConfigGeneration = (): boolean =>
+  /(?:^|\s)--?generate-config-out\b/.test(joinArguments(getEngineArguments(), process.env));
+
 /** Checks whether the engine that started this process only refreshes the state. */
 export function detectRefreshOnly(): boolean {
   const args = getEngineArguments();

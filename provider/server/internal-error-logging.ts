@@ -33,5 +33,6 @@ export function withInternalErrorLogging(provider: Provider, log: LogWriter): Pr
     planResource: logging("planning a resource", provider.planResource),
     applyResource: logging("applying a resource", provider.applyResource),
     importResource: logging("importing a resource", provider.importResource),
+    ...(provider.listResources && { listResources: logging("listing resources", provider.listResources) }),
   };
 }

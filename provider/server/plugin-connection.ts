@@ -3,12 +3,13 @@
  */
 
 import type { Socket } from "node:net";
-import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
+import { Server, ServerCredentials, type ServerWritableStream, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../../src/core/index.ts";
 import { withInternalErrorLogging } from "./internal-error-logging.ts";
 import type { LogWriter } from "./log.ts";
 import { addPluginServices, defineRawMethod } from "./plugin-services.ts";
 import * as ephemeralCalls from "./rpc/ephemeral-calls.ts";
+import * as listCalls from "./rpc/list-calls.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
 import { type AnyRpcHandler, handleRpc, type RpcContext } from "./rpc/rpc.ts";
@@ -100,21 +101,26 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
  */
 function addProviderService(
   server: Server,
-  respond: (call: AnyRpcHandler, request: Buffer) => Promise<Buffer>,
+  respond: (call: AnyRpcHandler, request: Buffer) => Promise<readonly Buffer[]>,
 ): void {
   const calls: readonly AnyRpcHandler[] = [
     ...Object.values(providerCalls),
     ...Object.values(resourceCalls),
     ...Object.values(ephemeralCalls),
+    ...Object.values(listCalls),
   ];
   for (const call of calls) {
+    const replyOnce = async ({ request }: { request: Buffer }, reply: sendUnaryData<Buffer>) => {
+      const [response] = await respond(call, request);
+      reply(null, response);
+    };
+    const replyWithStream = async (stream: ServerWritableStream<Buffer, Buffer>) => {
+      for (const message of await respond(call, stream.request)) stream.write(message);
+      stream.end();
+    };
     server.addService(
-      { [call.name]: defineRawMethod("tfplugin6.Provider", call.name) },
-      {
-        [call.name]: ({ request }: { request: Buffer }, reply: sendUnaryData<Buffer>) => {
-          void respond(call, request).then((response) => reply(null, response));
-        },
-      },
+      { [call.name]: defineRawMethod("tfplugin6.Provider", call.name, { response: call.streamsResponse }) },
+      { [call.name]: call.streamsResponse ? replyWithStream : replyOnce },
     );
   }
 }

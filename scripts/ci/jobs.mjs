@@ -21,11 +21,12 @@ const oldestTofuFiles = findTestFiles(
   ),
 );
 
-/** Terraform and OpenTofu share the protocol, so Terraform only repeats functions, data sources, identities, the installation and some edits. */
+/** Terraform and OpenTofu share the protocol, so Terraform only repeats functions, data sources, identities, queries, the installation and some edits. */
 const terraformFiles = findTestFiles([
   "test/engines/inventories",
   "test/engines/registry/install",
   "test/e2e/engines/data-sources",
+  "test/e2e/engines/query",
   "test/e2e/engines/resource-identity",
   "test/e2e/stories/compared-edits",
 ]);

@@ -363,6 +363,12 @@ export function createProvider({
       const masks = maskRequest(secrets, ssh ?? schema, ssh && login ? [[login]] : []);
       return masks.response(await importResource(context, type, id, login, configured));
     },
+    async listResources(request) {
+      const { listResources } = await import("./import/list-resources.ts");
+      return maskRequest(secrets, getKind(request.type).schema, []).response(
+        await listResources(context, request),
+      );
+    },
     waitForOtherPlans: () => context.walk.removals.waitUnlessCrowded(),
     async confirmApply() {
       await Promise.all([deleteSavedOrigins(context), finishHolds(context)]);

@@ -15,6 +15,7 @@ export type {
   DataSourceReadRequest,
   DataSourceReadResponse,
   DeferredError,
+  FoundObject,
   ImportedInstance,
   PlanRequest,
   PlanResponse,
@@ -55,6 +56,8 @@ export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/resolv
 export { findRevertedSettings, type LocalScans } from "./plan/reverted-settings.ts";
 export { listLocalSources } from "./read/list-local-sources.ts";
 export { isUnreachable } from "./hosts/query-host.ts";
+export { generateConfig } from "./import/generate-config.ts";
+export { listBlockSchema, validateListBlock } from "./import/list-block.ts";
 export { getResourceIdentity } from "./import/resource-identity.ts";
 export { formatIdentityImportId, parseCircuitImportId, parseHostlessImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";

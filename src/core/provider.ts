@@ -429,6 +429,31 @@ export interface ImportedInstance {
   readonly private: Uint8Array;
 }
 
+/** An object on a host that can be imported. Its strings come from the host, and are not escaped. */
+export interface FoundObject {
+  /** Describes the object to the user. */
+  readonly name: string;
+  /** The settings in the object's resource identity. */
+  readonly settings: PlainObject;
+}
+
+/** A request for the results of a `list` block. */
+export interface ListRequest {
+  readonly type: string;
+  /** The block's `config`, which selects the host. */
+  readonly config: Value;
+  /** The maximum number of results. */
+  readonly limit: number;
+  /** Searches the host for the objects of the type. */
+  readonly findObjects: (session: ReadOnlySession) => Promise<readonly FoundObject[]>;
+}
+
+export interface ListResponse {
+  /** The objects as an import returns them, each with a name that is safe to print. */
+  readonly results: readonly { readonly name: string; readonly state: Value }[];
+  readonly diagnostics: readonly Diagnostic[];
+}
+
 /**
  * Reports whether the object to be created already exists on the host, along with a hash of the names of anything that
  * the apply would remove.
@@ -453,6 +478,8 @@ export interface HiddenTextRequest {
 export interface Provider {
   /** Whether an external engine is running `validate`, which must work without the keys of encrypted files. */
   readonly isValidating?: () => boolean;
+  /** Whether an external engine is running with `-generate-config-out`. */
+  readonly isGeneratingConfig?: () => boolean;
   readonly schema: ProviderSchema;
   /** Detects the inventory groups that have vanished since the last apply. */
   readonly storedGroups?: StoredGroups;
@@ -567,6 +594,8 @@ export interface Provider {
     login?: Value,
     configured?: readonly string[],
   ): Promise<{ readonly imported: readonly ImportedInstance[]; readonly diagnostics: readonly Diagnostic[] }>;
+  /** Finds the objects of a type on one host, and reads each of them as an import does. */
+  readonly listResources?: (request: ListRequest) => Promise<ListResponse>;
   /** Methods for `-show-private`, whose results must only be displayed. */
   readonly privateFiles?: {
     /** Returns the unmasked content of a file or the settings of an edit, or undefined if they cannot be read again. */

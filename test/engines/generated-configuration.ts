@@ -54,9 +54,12 @@ export async function checkGeneratedConfiguration(
 
   expect(planned.status, output).toBe(1);
   expect(planned.stderr, output).toMatch(new RegExp(`\\b(${notGenerated.join("|")})\\b`));
+  // Terraform omits the settings that are null.
   const completed = notGenerated.reduce(
     (text, name) =>
-      text.replace(new RegExp(`^  ${name} +=.*$`, "m"), () => `  ${name} = ${toHcl(settings[name] ?? null)}`),
+      text
+        .replace(new RegExp(`^  ${name} +=.*$`, "m"), "")
+        .replace(/^resource .*\{$/m, (header) => `${header}\n  ${name} = ${toHcl(settings[name] ?? null)}`),
     generated,
   );
   workspace.write("generated.tf", completed);

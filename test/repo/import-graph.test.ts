@@ -45,10 +45,11 @@ const layers = parseTable({
     resources platform/process secrets/vault host/inventory host/ansible`,
   survey: "model values lang/regexp host/shell host/ssh resources core",
   "survey/report": "values diagnostics platform/files survey",
+  "survey/list": "values host/ssh core survey",
   plugins: `model values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh host/login
-    host/inventory host/rollout revision core plugins`,
+    host/inventory host/rollout revision core survey/list plugins`,
   engine: `values values/schema diagnostics platform/files platform/v8 platform/http platform/process lang/regexp lang/hcl lang/eval
     lang/jinja secrets host/ssh host/login host/inventory host/rollout secrets/vault revision compiler core survey survey/report`,
   "engine/json":
@@ -334,14 +335,27 @@ describe("src/engine", () => {
   });
 });
 
-test("the provider loads no kind and no protobuf message before its handshake", () => {
+/** Returns the files that are loaded together with the given ones. */
+function listLoadedFiles(...entries: readonly string[]): readonly string[] {
   // The iteration of a set includes the elements that are added meanwhile.
-  const loaded = new Set(["provider/main.ts"]);
+  const loaded = new Set(entries);
   for (const file of loaded)
     for (const [, target] of read(file).matchAll(/^(?:import|export) (?!type )[^"';]*from "(\.[^"]+\.ts)"/gm))
       loaded.add(join(dirname(file), target!));
+  return [...loaded];
+}
+
+test("the provider loads no kind and no protobuf message before its handshake", () => {
+  const loaded = listLoadedFiles("provider/main.ts");
   expect(loaded).toContain("provider/server/serve.ts");
-  expect([...loaded].filter((file) => /^src\/resources\/|protobuf|\.generated\./.test(file))).toEqual([]);
+  expect(loaded.filter((file) => /^src\/resources\/|protobuf|\.generated\./.test(file))).toEqual([]);
+});
+
+test("the provider loads the survey only for a query", () => {
+  const loaded = listLoadedFiles("provider/open-provider.ts", "provider/server/plugin-connection.ts");
+  expect(loaded.filter((file) => file.startsWith("src/survey/"))).toEqual([
+    "src/survey/list/listed-types.ts",
+  ]);
 });
 
 describe("src/resources", () => {

@@ -3,9 +3,10 @@
  * functions.
  */
 
-import { ephemeralResourceSchemas } from "../../../src/core/index.ts";
+import { ephemeralResourceSchemas, listBlockSchema } from "../../../src/core/index.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { callProviderFunction, providerFunctions } from "../../../src/host/inventory/provider-functions.ts";
+import { listedTypes } from "../../../src/survey/list/listed-types.ts";
 import { containsAnyMark, unmarkDeep } from "../../../src/values/marks.ts";
 import type { ResourceSchema } from "../../../src/values/schema/schema.ts";
 import { dynamicType } from "../../../src/values/type.ts";
@@ -25,10 +26,15 @@ const capabilities = {
   getProviderSchemaOptional: true,
   /** Lets the provider report a helpful error when a `moved` block changes the resource type. */
   moveResourceState: true,
+  /** Lets the provider choose the settings that `-generate-config-out` writes. */
+  generateResourceConfig: true,
 };
 
 const listEphemeralSchemas = ({ ephemeral }: RpcContext["provider"]): ReadonlyMap<string, ResourceSchema> =>
   ephemeral === undefined ? new Map() : ephemeralResourceSchemas;
+
+const getListedTypes = ({ listResources }: RpcContext["provider"]): readonly string[] =>
+  listResources === undefined ? [] : listedTypes;
 
 /** Lists the resource types, data sources and functions, without their schemas. */
 export const getMetadata = rpc(Provider.method.getMetadata, {
@@ -37,6 +43,7 @@ export const getMetadata = rpc(Provider.method.getMetadata, {
     dataSources: [...provider.schema.dataSources.keys()].map((typeName) => ({ typeName })),
     resources: [...provider.schema.resources.keys()].map((typeName) => ({ typeName })),
     ephemeralResources: [...listEphemeralSchemas(provider).keys()].map((typeName) => ({ typeName })),
+    listResources: getListedTypes(provider).map((typeName) => ({ typeName })),
     functions: providerFunctions.map(({ name }) => ({ name })),
   }),
   failed: (problems) => ({ capabilities, ...diagnosticsResponse(problems) }),
@@ -49,9 +56,15 @@ const toWireSchemas = (schemas: ReadonlyMap<string, ResourceSchema>, variant: Sc
 export const getProviderSchema = rpc(Provider.method.getProviderSchema, {
   handle: (_, { provider, schemaVariant }) => ({
     provider: toWireProviderSchema(provider.schema.provider, schemaVariant),
-    resources: toWireSchemas(provider.schema.resources, schemaVariant),
+    resources: toWireSchemas(
+      provider.schema.resources,
+      provider.isGeneratingConfig?.() ? "generating" : schemaVariant,
+    ),
     dataSources: toWireSchemas(provider.schema.dataSources, schemaVariant),
     ephemeralResources: toWireSchemas(listEphemeralSchemas(provider), schemaVariant),
+    listResources: Object.fromEntries(
+      getListedTypes(provider).map((name) => [name, toWireSchema(listBlockSchema, schemaVariant)]),
+    ),
     diagnostics: toWireDiagnostics(provider.problems ?? []),
     functions: wireSignatures(),
     capabilities,

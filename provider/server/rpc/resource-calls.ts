@@ -1,6 +1,6 @@
 /** @module Implements the plugin protocol's RPCs for resources and data sources. */
 
-import { formatIdentityImportId, getResourceIdentity, normalizeLogin } from "../../../src/core/index.ts";
+import { formatIdentityImportId, generateConfig, normalizeLogin } from "../../../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { getPath } from "../../../src/values/nested-values.ts";
 import { at } from "../../../src/values/path.ts";
@@ -10,13 +10,14 @@ import type { BlockSchema } from "../../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { extractExecutionSettings } from "../wire/execution-settings.ts";
+import { toWireIdentity } from "../wire/identity.ts";
 import { keepUnknownLogin } from "../wire/keep-unknown-login.ts";
 import { toWireType } from "../wire/schemas.ts";
 import { extractSensitiveValues } from "../wire/sensitive-values.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { encodeUpgradedState } from "../wire/upgraded-state.ts";
 import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
-import { dataSourceType, diagnosticsResponse, type RpcContext, resourceType, rpc } from "./rpc.ts";
+import { dataSourceType, diagnosticsResponse, resourceType, rpc } from "./rpc.ts";
 
 /** Separates the arguments that only this server reads from the configuration of a resource. */
 function extractArguments(received: Value) {
@@ -98,7 +99,7 @@ export const readResource = rpc(Provider.method.readResource, {
       newState: toWireResult(read.state, type, current, request.currentState),
       diagnostics: toWireDiagnostics(read.diagnostics),
       private: read.private,
-      newIdentity: toWireIdentity(request.typeName, read.state, context),
+      newIdentity: toWireIdentity(request.typeName, read.state, context.provider.schema),
     };
   },
   failed: diagnosticsResponse,
@@ -123,7 +124,7 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
       plannedState: toWireResult(keepUnknownLogin(config, plan.planned), type, prior, request.priorState),
       requiresReplace: plan.requiresReplace.map(toWirePath),
       plannedPrivate: plan.private,
-      plannedIdentity: toWireIdentity(request.typeName, plan.planned, context),
+      plannedIdentity: toWireIdentity(request.typeName, plan.planned, context.provider.schema),
       diagnostics: toWireDiagnostics(plan.diagnostics),
     };
   },
@@ -148,7 +149,7 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     return {
       newState: toWireValue(applied.state, type),
       private: applied.private,
-      newIdentity: toWireIdentity(request.typeName, applied.state, context),
+      newIdentity: toWireIdentity(request.typeName, applied.state, context.provider.schema),
       diagnostics: toWireDiagnostics(applied.diagnostics),
     };
   },
@@ -170,10 +171,20 @@ export const importResourceState = rpc(Provider.method.importResourceState, {
         typeName: instance.type,
         state: toWireValue(instance.state, resourceType(instance.type, context)),
         private: instance.private,
-        identity: toWireIdentity(instance.type, instance.state, context),
+        identity: toWireIdentity(instance.type, instance.state, context.provider.schema),
       })),
       diagnostics: toWireDiagnostics(diagnostics),
     };
+  },
+  failed: diagnosticsResponse,
+});
+
+/** Returns the configuration for an imported or listed object. Terraform calls it for `-generate-config-out`. */
+export const generateResourceConfig = rpc(Provider.method.generateResourceConfig, {
+  handle: ({ typeName, state }, context) => {
+    const type = resourceType(typeName, context);
+    const schema = context.provider.schema.resources.get(typeName)!;
+    return { config: toWireValue(generateConfig(schema, fromKnownWireValue(state, type)), type) };
   },
   failed: diagnosticsResponse,
 });
@@ -200,12 +211,6 @@ export const upgradeResourceIdentity = rpc(Provider.method.upgradeResourceIdenti
   handle: ({ rawState }) => ({ upgradedIdentity: rawState && { data: { json: rawState.json } } }),
   failed: diagnosticsResponse,
 });
-
-function toWireIdentity(typeName: string, object: Value, { provider }: RpcContext) {
-  const schema = provider.schema.findIdentity?.(typeName);
-  const identity = schema && getResourceIdentity(schema, object);
-  return schema && identity && { data: toWireValue(identity, schema.type) };
-}
 
 /** Refuses a `moved` block between resource types, because no two types represent the same object on a host. */
 export const moveResourceState = rpc(Provider.method.moveResourceState, {

@@ -2,7 +2,7 @@
  * @module Declares and dispatches the RPCs of the plugin protocol. Every call gets a response, even if its handler
  * throws.
  */
-import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
+import type { DescMessage, DescMethod, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { Provider } from "../../../src/core/index.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
@@ -27,24 +27,42 @@ export interface RpcContext {
   readonly schemaVariant?: SchemaVariant | undefined;
 }
 
+type MethodKind = DescMethod["methodKind"];
+
+/** The response of a method, or all of its messages if it is a stream. */
+type Reply<Response extends DescMessage, Kind extends MethodKind> = Kind extends "server_streaming"
+  ? MessageInitShape<Response>[]
+  : MessageInitShape<Response>;
+
 /** The implementation of one method of the service `tfplugin6.Provider`. */
-export interface RpcHandler<Request extends DescMessage, Response extends DescMessage> {
+interface RpcHandler<Request extends DescMessage, Response extends DescMessage, Kind extends MethodKind> {
   handle(
     request: MessageShape<Request>,
     context: RpcContext,
-  ): MessageInitShape<Response> | Promise<MessageInitShape<Response>>;
+  ): Reply<Response, Kind> | Promise<Reply<Response, Kind>>;
   /** Builds the response when the call has failed and only diagnostics can be reported. */
   failed(diagnostics: readonly Diagnostic[]): MessageInitShape<Response>;
 }
 
+/** An RPC with its codecs and its implementation. */
+interface Rpc<Request extends DescMessage, Response extends DescMessage, Kind extends MethodKind>
+  extends GrpcMethod<Request, Response>,
+    RpcHandler<Request, Response, Kind> {
+  readonly streamsResponse: boolean;
+}
+
 /** Declares an RPC. Its request and response types are inferred from the generated method descriptor. */
-export const rpc = <Request extends DescMessage, Response extends DescMessage>(
-  method: GrpcMethodSchema<Request, Response>,
-  handler: NoInfer<RpcHandler<Request, Response>>,
-): GrpcMethod<Request, Response> & RpcHandler<Request, Response> => ({ ...createMethod(method), ...handler });
+export const rpc = <Request extends DescMessage, Response extends DescMessage, Kind extends MethodKind>(
+  method: GrpcMethodSchema<Request, Response> & { readonly methodKind: Kind },
+  handler: NoInfer<RpcHandler<Request, Response, Kind>>,
+): Rpc<Request, Response, Kind> => ({
+  ...createMethod(method),
+  ...handler,
+  streamsResponse: method.methodKind === "server_streaming",
+});
 
 /** An RPC with any request and response type. */
-export type AnyRpcHandler = GrpcMethod<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
+export type AnyRpcHandler = Rpc<DescMessage, DescMessage, MethodKind>;
 
 /** Builds a response that contains only diagnostics. */
 export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
@@ -52,7 +70,7 @@ export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
 });
 
 /**
- * Decodes a request, runs its handler and returns the encoded response. The promise never rejects. Any error becomes a
+ * Decodes a request, runs its handler and returns the encoded messages of the response. The promise never rejects. Any error becomes a
  * diagnostic, because OpenTofu reports a failed call only as "the plugin did not respond".
  */
 export async function handleRpc(
@@ -60,10 +78,12 @@ export async function handleRpc(
   request: Uint8Array,
   open: () => Promise<RpcContext>,
   { log, faults }: { readonly log: LogWriter; readonly faults: UncaughtErrorHandler },
-): Promise<Buffer> {
+): Promise<readonly Buffer[]> {
   const start = performance.now();
-  const handle = async (): Promise<Buffer> =>
-    call.response.encode(await call.handle(call.request.decode(request), await open()));
+  const handle = async (): Promise<readonly Buffer[]> => {
+    const response = await call.handle(call.request.decode(request), await open());
+    return [response].flat().map(call.response.encode);
+  };
   try {
     const response = await faults.guard(handle());
     log("debug", `${call.name} finished`, { milliseconds: Math.round(performance.now() - start) });
@@ -74,7 +94,7 @@ export async function handleRpc(
       error instanceof WireValueError
         ? invalidValueError(call.name, error)
         : internalErrorDiagnostic(error, `handling ${call.name}`);
-    return call.response.encode(call.failed([problem]));
+    return [call.response.encode(call.failed([problem]))];
   }
 }
 

@@ -1,7 +1,7 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { providerSchema } from "../../../src/core/index.ts";
-import { toWireProviderSchema, toWireSchema } from "./schemas.ts";
+import { type SchemaVariant, toWireProviderSchema, toWireSchema } from "./schemas.ts";
 import { BlockSchema, NestedTypeSchema } from "./tfplugin6.generated.ts";
 
 const file = providerSchema.resources.get("conn3x_file")!;
@@ -57,4 +57,14 @@ test("omits only the descriptions from a minimal schema", () => {
   const [minimal, documented] = [toWireSchema(file, "minimal").block!, toWireSchema(file).block!];
   expect(read(minimal, {})).toEqual(read(documented, { description: "" }));
   expect(fromBinary(BlockSchema, documented).description).toBe(file.description);
+});
+
+test("declares optional settings as computed only for generated configuration, unless they are write-only", () => {
+  const listComputed = (variant: SchemaVariant) =>
+    fromBinary(BlockSchema, toWireSchema(file, variant).block!)
+      .attributes.filter(({ computed }) => computed)
+      .map(({ name }) => name)
+      .filter((name) => ["path", "source", "secret_content", "mode"].includes(name));
+  expect(listComputed("documented")).toEqual(["mode"]);
+  expect(listComputed("generating")).toEqual(["source", "mode"]);
 });

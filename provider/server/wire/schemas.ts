@@ -23,8 +23,12 @@ import {
 /**
  * Whether a schema includes its descriptions. They make up most of its size, and only the engine's `providers schema`
  * command displays them.
+ *
+ * `generating` is `minimal` with every optional setting declared as computed, because Terraform writes all other unset
+ * settings into generated configuration as `null`. Other commands must not get it: `mock_provider` would invent values
+ * for these settings, and the engine would no longer check that they are planned as null.
  */
-export type SchemaVariant = "documented" | "minimal";
+export type SchemaVariant = "documented" | "minimal" | "generating";
 
 /**
  * Converts the schema of a resource type or data source to its plugin protocol message. Each schema is encoded only
@@ -50,6 +54,12 @@ export const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonTe
 const blockEncoders: Readonly<Record<SchemaVariant, (schema: BlockSchema) => Uint8Array>> = {
   documented: memoize((schema) => encodeResourceBlock(schema, "documented")),
   minimal: memoize((schema) => encodeResourceBlock(schema, "minimal")),
+  generating: memoize((schema) => encodeResourceBlock(schema, "generating")),
+};
+
+const nestedTypeEncoders = {
+  minimal: memoize((schema: BlockSchema) => encodeNestedType(schema, "minimal")),
+  generating: memoize((schema: BlockSchema) => encodeNestedType(schema, "generating")),
 };
 
 const loginDescription =
@@ -60,7 +70,7 @@ function encodeResourceBlock(schema: BlockSchema, variant: SchemaVariant): Uint8
   if (ssh === undefined) return encodeBlock(schema, variant);
   const login = {
     name: "ssh",
-    nestedType: encodeNestedType(ssh),
+    nestedType: nestedTypeEncoders[variant === "generating" ? variant : "minimal"](ssh),
     optional: true,
     description: variant === "documented" ? loginDescription : "",
     descriptionKind: StringKind.MARKDOWN,
@@ -93,13 +103,16 @@ function encodeBlock(
  * Encodes the settings of a block as the type of a nested attribute, so that a configuration can omit any of them. The
  * descriptions are left out, because the provider's block has them and every resource type would repeat them.
  */
-const encodeNestedType = memoize(({ attributes, blocks, repeated }: BlockSchema): Uint8Array => {
+function encodeNestedType(
+  { attributes, blocks, repeated }: BlockSchema,
+  variant: Exclude<SchemaVariant, "documented">,
+): Uint8Array {
   const nested = create(NestedTypeSchema, {
     attributes: [
-      ...Object.entries(attributes).map(([name, one]) => toWireAttribute(name, one, "minimal")),
+      ...Object.entries(attributes).map(([name, one]) => toWireAttribute(name, one, variant)),
       ...Object.entries(blocks).map(([name, block]) => ({
         name,
-        nestedType: encodeNestedType(block),
+        nestedType: encodeNestedType(block, variant),
         optional: true,
         // An omitted list is planned as empty, so that all engines store the same value.
         computed: true,
@@ -108,22 +121,25 @@ const encodeNestedType = memoize(({ attributes, blocks, repeated }: BlockSchema)
     nesting: repeated ? Nesting.LIST : Nesting.SINGLE,
   });
   return toBinary(NestedTypeSchema, nested);
-});
+}
 
 function toWireAttribute(
   name: string,
   attribute: AttributeSchema,
   variant: SchemaVariant,
 ): MessageInitShape<typeof AttributeMessage> {
+  const writeOnly = attribute.writeOnly !== undefined || isServerArgument(name);
+  // The protocol does not allow a write-only attribute to be computed.
+  const isOmittedIfNull = variant === "generating" && attribute.optional === true && !writeOnly;
   return {
     name,
     type: toWireType(attribute.type),
     description: variant === "documented" ? attribute.description : "",
     required: attribute.required ?? false,
     optional: attribute.optional ?? false,
-    computed: attribute.computed ?? false,
+    computed: attribute.computed === true || isOmittedIfNull,
     sensitive: attribute.sensitive === true || attribute.concealed === true,
-    writeOnly: attribute.writeOnly !== undefined || isServerArgument(name),
+    writeOnly,
     descriptionKind: StringKind.MARKDOWN,
   };
 }

@@ -55,6 +55,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
   readonly identity?: boolean;
   /** Keeps a setting out of the resource identity. OpenTofu cannot read a stored identity that lacks an attribute. */
   readonly outsideResourceIdentity?: boolean;
+  /** Keeps a computed setting out of generated configuration, because the imported value is not meant to be enforced. */
+  readonly outsideGeneratedConfig?: boolean;
   /** Whether the attribute is read from the host during a refresh, so that drift is detected. */
   readonly observed?: boolean;
   /** Whether a refresh inspects the object only if this setting is true. */

@@ -52,6 +52,7 @@ describe("the schema", () => {
       planDestroy: true,
       getProviderSchemaOptional: true,
       moveResourceState: true,
+      generateResourceConfig: true,
     });
     expect(decodeBlock(provider!.block).attributes.map(({ name }) => name)).toEqual(["prefix"]);
     const note = resources[typeName]!;

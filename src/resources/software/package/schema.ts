@@ -86,6 +86,8 @@ export const packageSettings = {
   }),
   version: string({
     fits: matchesVersion,
+    // A pinned version would revert the next security update.
+    outsideGeneratedConfig: true,
     optional: true,
     computed: true,
     observed: true,
