@@ -1,8 +1,9 @@
 /** @module The types that the definitions of steps, handler actions and data sources share. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { Unknown } from "../../values/value.ts";
 import type { IsSetAccessor } from "./object-request.ts";
-import type { Config, PartialValues, WithValidReferences } from "./typed-settings.ts";
+import type { Config, PartialValues, SettingName, WithValidReferences } from "./typed-settings.ts";
 
 /** The properties that the definitions of steps, handler actions and data sources have in common. */
 export interface CommonDefinition<S> {
@@ -33,6 +34,10 @@ export interface CommonDefinition<S> {
 export interface ValidateRequest<S> extends IsSetAccessor<S> {
   readonly config: Config<S>;
 }
+
+/** Checks whether a setting is set to a known value. An unknown value may turn out to be null. */
+export const isCertainlySet = <S>({ config, isSet }: ValidateRequest<S>, name: SettingName<S>): boolean =>
+  isSet(name) && !(config[name] instanceof Unknown);
 
 /** The diagnostics that a check returns. Undefined and an empty list both mean that the check passed. */
 export type Problems = readonly Diagnostic[] | undefined;

@@ -53,7 +53,7 @@ export type {
 export type { CheckRequest, DecideRequest, ModifyRequest, PlanRequest, SettingsDiff } from "./plan-hooks.ts";
 export type { DeleteRequest, RemovalHooks } from "./removal-hooks.ts";
 export type { ExistsRequest, FollowUpHooks, ReadFailureRequest, ReadRequest } from "./read-hooks.ts";
-export type { Problems, ValidateRequest } from "./common-definition.ts";
+export { isCertainlySet, type Problems, type ValidateRequest } from "./common-definition.ts";
 export type { ChangeContext } from "../../revision/decide-instance-action.ts";
 export type { ContentChange } from "../../revision/plan-decision.ts";
 

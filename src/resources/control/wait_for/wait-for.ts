@@ -15,6 +15,7 @@ import {
   defineStep,
   emptyQuery,
   errorDiagnostic,
+  isCertainlySet,
   type Operation,
   type Probe,
   type Problems,
@@ -22,7 +23,6 @@ import {
   runsWhenChanged,
   type Script,
   script,
-  Unknown,
   type ValidateRequest,
   wrapForUser,
 } from "../../framework/index.ts";
@@ -57,8 +57,8 @@ export const waitForKind = defineStep({
 });
 
 /** Checks that the settings describe a condition, and that the settings of a URL or port are used only with one. */
-export function validateCondition({ config, isSet }: ValidateRequest<WaitConditionSettings>): Problems {
-  const { port, path, command, http } = config;
+export function validateCondition(request: ValidateRequest<WaitConditionSettings>): Problems {
+  const { port, path, command, http } = request.config;
   if (port === null && path === null && command === null && http === null) {
     const detail =
       'Set exactly one of "port", "path", "command" and "http" to specify the condition to wait for.';
@@ -66,15 +66,14 @@ export function validateCondition({ config, isSet }: ValidateRequest<WaitConditi
       errorDiagnostic("missing-wait-condition", "Missing wait condition", detail, { attribute: at("port") }),
     ];
   }
-  const isUsed = (name: keyof WaitConditionSettings) => isSet(name) && !(config[name] instanceof Unknown);
-  const portSetting = (["process", "ip_version"] as const).find(isUsed);
+  const portSetting = (["process", "ip_version"] as const).find((name) => isCertainlySet(request, name));
   if (port === null && portSetting !== undefined) {
     const detail = `The setting "${portSetting}" only applies to a port, but "port" is not set. Set "port" or remove "${portSetting}".`;
     return [
       errorDiagnostic("missing-setting", 'Missing setting "port"', detail, { attribute: at(portSetting) }),
     ];
   }
-  const unusedSetting = (["http_status", "http_from"] as const).find(isUsed);
+  const unusedSetting = (["http_status", "http_from"] as const).find((name) => isCertainlySet(request, name));
   if (http !== null || unusedSetting === undefined) return [];
   return [
     errorDiagnostic(

@@ -28,6 +28,7 @@ import {
   type FailureCause,
   type FileFacts,
   hasDesiredHash,
+  isCertainlySet,
   isFile,
   metadataSettingNames,
   type Operation,
@@ -47,7 +48,6 @@ import {
   setIdBits,
   toOctalMode,
   toWriteOptions,
-  Unknown,
   type ValidateRequest,
   warnOfIgnoredName,
   wholeFileRead,
@@ -146,14 +146,12 @@ function checkSecretEncoding({ config, isSet }: ValidateRequest<FileSettings>): 
   return [errorAt("secret_content", "invalid-value", "Invalid value", detail)];
 }
 
-function checkDefaultMode({ config, isSet }: ValidateRequest<FileSettings>): Problems {
-  // An unknown value may turn out to be null.
-  const isUsed = (name: keyof FileSettings) => isSet(name) && !(config[name] instanceof Unknown);
-  if (isUsed("default_mode") && isUsed("mode")) {
+function checkDefaultMode(request: ValidateRequest<FileSettings>): Problems {
+  if (isCertainlySet(request, "default_mode") && isCertainlySet(request, "mode")) {
     const detail = 'Set either "mode" or "default_mode". Only "mode" also applies to a file with a secret.';
     return [errorAt("default_mode", "invalid-value", "Invalid value", detail)];
   }
-  if (isSet("default_mode") || !isUsed("private_group")) return undefined;
+  if (request.isSet("default_mode") || !isCertainlySet(request, "private_group")) return undefined;
   const detail =
     '"private_group" applies only together with "default_mode". Otherwise, set "mode" and "group".';
   return [errorAt("private_group", "missing-argument", "Missing default mode", detail)];

@@ -4,7 +4,7 @@ import {
   at,
   type Diagnostic,
   errorDiagnostic,
-  Unknown,
+  isCertainlySet,
   type ValidateRequest,
   warningDiagnostic,
   warnOfUnexpandedVariables,
@@ -13,15 +13,11 @@ import type { CommandStepSettings } from "./schema.ts";
 import type { CommonCommandSettings } from "./settings.ts";
 
 /** Returns an error for an invalid combination of command settings, or else warnings about likely mistakes. */
-export function checkCommand({
-  config,
-  isSet,
-}: ValidateRequest<CommonCommandSettings>): readonly Diagnostic[] {
+export function checkCommand(request: ValidateRequest<CommonCommandSettings>): readonly Diagnostic[] {
+  const { config } = request;
   const { run, argv, script } = config;
-  // An unknown value does not count as set, because it may turn out to be null.
-  const [hasInterpreter, hasStdin] = (["interpreter", "stdin"] as const).map(
-    (name) => isSet(name) && !(config[name] instanceof Unknown),
-  );
+  const hasInterpreter = isCertainlySet(request, "interpreter");
+  const hasStdin = isCertainlySet(request, "stdin");
   if (run === null && argv === null && script === null) {
     return [
       errorDiagnostic("missing-argument", "Missing command", 'Set "run", "argv" or "script".', {
