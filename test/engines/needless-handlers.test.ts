@@ -1,7 +1,8 @@
 /** Checks that a handler runs only after a step has changed the host, and whenever that is in doubt (rule C15). */
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { builtProgram, reusedProgram as program } from "../support/program.ts";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines } from "./engine.ts";
@@ -43,9 +44,12 @@ const handlerAddress = 'conn3x_command_action.c__load["h"]';
 
 describe.each(cases)("$name, $runner", { timeout: 300_000 }, ({ engine, runner }) => {
   async function setUp(steps = "") {
-    const workspace = open(engine, { source: "x" });
+    // Other tests apply on this machine at the same time, and would find or delete the change records of this one.
+    const env = { CONN3X_DEMO_ROOT: mkdtempSync(join(tmpdir(), "conn3x-records-")) };
+    onTestFinished(() => rmSync(env.CONN3X_DEMO_ROOT, { recursive: true }));
+    const workspace = open(engine, { source: "x" }, env);
     const path = (name: string): string => join(workspace.directory, name);
-    const run = applyWith(program, engine, workspace, runner);
+    const run = applyWith(program, engine, workspace, runner, env);
     const countRuns = (): number => readFileSync(path("runs"), "utf8").length;
     /** Returns the number of times that the handler has run. */
     const apply = async (text: string, status = 0, ...args: readonly string[]): Promise<number> => {
@@ -54,7 +58,7 @@ describe.each(cases)("$name, $runner", { timeout: 300_000 }, ({ engine, runner }
       return countRuns();
     };
     expect(await apply(circuit(steps))).toBe(1);
-    return { workspace, path, run, apply, countRuns };
+    return { workspace, env, path, run, apply, countRuns };
   }
 
   test("does not run for a new command that is skipped, or for an adopted file", async () => {
@@ -111,9 +115,12 @@ describe.each(cases)("$name, $runner", { timeout: 300_000 }, ({ engine, runner }
   });
 
   /** Kills an apply at its gate, and discards the state that it may have saved. */
-  async function kill({ workspace, path }: Awaited<ReturnType<typeof setUp>>, text: string): Promise<void> {
+  async function kill(
+    { workspace, env, path }: Awaited<ReturnType<typeof setUp>>,
+    text: string,
+  ): Promise<void> {
     const state = readFileSync(path("terraform.tfstate"), "utf8");
-    const options = { cwd: workspace.directory };
+    const options = { cwd: workspace.directory, env };
     const waitAtGate = () => vi.waitUntil(() => existsSync(path("waiting")), { timeout: 120_000 });
     rmSync(path("waiting"));
     workspace.write("hold", "");
