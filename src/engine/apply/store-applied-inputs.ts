@@ -6,6 +6,7 @@ import { once } from "../../values/memoize.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import { InputTracer } from "../evaluate/ciphertexts/input-tracer.ts";
+import { replaceProviderData } from "../state/stored-divisions.ts";
 import type { ApplyContext } from "./apply-context.ts";
 
 /** Updates the records of all selected instances, including unchanged ones, so that no plan needs an update for them. */
@@ -36,6 +37,6 @@ export async function storeAppliedInputs(context: ApplyContext): Promise<void> {
     const recorded = await recordAppliedInputs(hashes, instance, getConfig);
     if (recorded === undefined) continue;
     const { module, name } = splitResourceAddress(resource);
-    store.put(type.name, name, { ...stored, private: recorded }, module);
+    store.put(type.name, name, { ...stored, private: replaceProviderData(stored.private, recorded) }, module);
   }
 }

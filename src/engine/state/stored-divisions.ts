@@ -33,6 +33,12 @@ export function withoutStoredDivisions(bytes: Uint8Array): Uint8Array {
   return encodePrivateField(others);
 }
 
+/** Replaces the provider's part of the private data, and keeps the divisions. */
+export function replaceProviderData(stored: Uint8Array, own: Uint8Array): Uint8Array {
+  const divisions = decodePrivateField(stored)?.divisions;
+  return divisions === undefined ? own : encodePrivateField({ ...decodePrivateField(own), divisions });
+}
+
 /** Returns the private data with the first division of each path that describes the last applied text. */
 export function storeDivisions(instance: MarkedInstance): Uint8Array {
   const own = withoutStoredDivisions(instance.private);
