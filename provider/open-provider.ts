@@ -18,9 +18,9 @@ import {
   detectValidation,
   isApplyingFile,
 } from "./adapters/engine-command.ts";
+import { withFinalRunPlans } from "./adapters/final-run-plans.ts";
 import { withGroupCheck } from "./adapters/group-check.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
-import { withLostRunCheck } from "./adapters/lost-run-check.ts";
 import { createNewMaintenanceCheck } from "./adapters/new-maintenance-check.ts";
 import { withPlanCheck } from "./adapters/plan-check.ts";
 import { withPlanReview } from "./adapters/plan-review.ts";
@@ -52,7 +52,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   (provider) => withPlanCheck(provider, isApplyingFile, createRolloutCheck),
   (provider) => withPlanCheck(provider, isApplyingFile, createNewMaintenanceCheck),
   withUnavailableHostCheck,
-  withLostRunCheck,
+  withFinalRunPlans,
   withSideEffectWarnings,
   withAdoptionWarnings,
   withEarlierRunWarnings,

@@ -136,7 +136,7 @@ export { addressChangedWarning } from "./host-lifecycle/address-change.ts";
 export { isDelegated } from "./host-lifecycle/removal-evidence.ts";
 export { RequestTracker } from "./host-lifecycle/request-tracker.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
-export { createLostRunCheck } from "./handlers/missed-handlers.ts";
+export { createFinalRunPlanner } from "./handlers/plan-final-runs.ts";
 export { describeRun } from "./handlers/describe-run.ts";
 export { describeStoredHost } from "./objects/describe-stored-host.ts";
 export { describeLeftAccess, leftAccessAdvice } from "./objects/left-access.ts";

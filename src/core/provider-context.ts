@@ -146,12 +146,12 @@ function resolveSession(
  * Runs synchronous code that uses sessions only to identify hosts, which also works if login secrets are missing. The
  * code must not connect, because its sessions may lack their secrets.
  */
-export function withoutConnecting({ configured }: ProviderContext, identify: () => void): void {
+export function withoutConnecting<T>({ configured }: ProviderContext, identify: () => T): T {
   const { now } = configured;
   if (now.onMissingSecret !== undefined)
     configured.now = { ...now, circuitLogins: undefined, sessions: new WeakMap() };
   try {
-    identify();
+    return identify();
   } finally {
     configured.now = now;
   }

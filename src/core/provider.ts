@@ -16,6 +16,7 @@ import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
 import type { DriftMode } from "../revision/drift-policy.ts";
 import type { IdleReason } from "../revision/forecast.ts";
+import type { PlannedFinalRun } from "../revision/handlers/run-evidence.ts";
 import type { Decision, DependencyChange } from "../revision/plan-decision.ts";
 import type { FileCopy } from "../values/file-copy.ts";
 import type { HostName } from "../values/host-identifiers.ts";
@@ -318,6 +319,8 @@ export interface ApplyRequest {
   readonly checked?: boolean;
   /** Whether `create_before_destroy` has postponed a deletion. Only the embedded engine sends it (rule C28). */
   readonly isDeposed?: boolean;
+  /** The findings about deleted handlers that the plan of an external engine passes to this deletion (rule C22). */
+  readonly finalRuns?: readonly PlannedFinalRun[];
   /** Whether a deletion belongs to a replacement that creates the same object again. */
   readonly isRecreated?: boolean;
   /** Whether a deletion revokes no access although the plan has not decided that, because its replacement grants the same. */

@@ -5,6 +5,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import { applyHandler } from "../handlers/apply-handler.ts";
+import { applyWithFinalRuns } from "../handlers/postponed-final-runs.ts";
 import { recordDeletedStep } from "../handlers/unchanged-triggers.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -20,8 +21,12 @@ import { removeStep } from "./remove-step.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
 export async function applyResource(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
-  const kind = context.kinds.get(request.type)!;
   if (context.stopping.aborted) return failureResponse(request, stoppedDiagnostic);
+  return applyWithFinalRuns(context, request, applyInstance);
+}
+
+async function applyInstance(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
+  const kind = context.kinds.get(request.type)!;
   if (kind.role === "action") return applyHandler(context, kind, request);
   if (isNull(request.planned)) {
     const plannedPrivate = extractRemovedPrivateData(request.plannedPrivate);

@@ -222,7 +222,7 @@ async function applyFinalRun(
   } catch (error) {
     const command = request.instance
       ? `: conn3x state rm '${request.instance.address}'`
-      : ' "state rm" on it.';
+      : ' "state rm" on this resource.';
     const advice = `The handler runs because a step that notified it was removed. To discard it and leave its files as they are now, run${command}`;
     const failure = toDiagnostic(error);
     const detail = `${failure.detail}\n\n${advice}`;

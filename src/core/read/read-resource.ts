@@ -27,6 +27,7 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import { type CachedRead, findCachedRead } from "../caching/cached-read.ts";
 import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-credentials.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
+import { listAwaitingRuns } from "../handlers/stored-final-runs.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords, withholdSecretEdits } from "../later-edits/conceal-edits.ts";
 import { lacksAddress, outlivesMachine } from "../objects/kept-result.ts";
@@ -214,8 +215,12 @@ function finishRead(
   // A step whose change was restored is applied even without drift, because its handler waits for that (rule C24).
   const isRestored = findRestoredMarker({ context, session, kind }, request.current) !== undefined;
   const isUnsettled = hasUnsavedChange(context, session, request.current, data) || isRestored;
-  const bytes = withInheritedKeys({ context, session, kind }, request.current, compared.private);
-  const response = withPrivateData(kind, compared, bytes, isUnsettled);
+  // A missing object stays in the state while a deleted handler awaits its step, because nothing else would run it (rule C22).
+  const isMissing = isNull(compared.state) && !compared.rebuilt;
+  const isAwaited = isMissing && listAwaitingRuns(context, session, request.current).length > 0;
+  const read = isAwaited ? { ...compared, state: request.current, private: request.private } : compared;
+  const bytes = withInheritedKeys({ context, session, kind }, request.current, read.private);
+  const response = withPrivateData(kind, read, bytes, isUnsettled || isAwaited);
   if (why === "refresh")
     recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
   if (isNull(response.state) && !response.rebuilt)

@@ -20,7 +20,12 @@ export { abandonHandler, discardOrphanedFiles, finishHandler } from "./finish-ha
 export { createHandlerRestore, type HandlerRestore, prepareNextHandler } from "./handler-restore.ts";
 export { restoreUnfinished } from "./restore-on-failure.ts";
 export type { RestoringHandler } from "./restore-records.ts";
-export { hasMigrationRecord, isRestoreRequested, recordHandler } from "./restoring-handlers.ts";
+export {
+  hasMigrationRecord,
+  isRestoreRequested,
+  recordHandler,
+  sendStoreRequest,
+} from "./restoring-handlers.ts";
 export { removeReturnedEdits } from "./returned-edits.ts";
 export { describeReturnedFiles } from "./returned-files.ts";
 export {

@@ -28,6 +28,8 @@ export interface RestoringHandler {
   findSharedChange?: ApplyRequest["findSharedChange"];
   /** Resolves when the notifying steps have ended that an external engine runs next to another handler of the service. */
   runningSteps?: Promise<unknown>;
+  /** Set if the handler runs as part of such a step, and therefore cannot wait for it (rule C22). */
+  isPostponed?: true;
   /** Set if the plan changes a network or firewall file that notifies the handler. */
   loadsNetwork?: true;
   /** Stops holding up the timer that restores those files. */

@@ -47,7 +47,7 @@ export async function restoreService(
   const { session } = handler;
   const host = getRoute(session);
   for (const { progress } of group) progress.outcome = "restored";
-  await Promise.all(group.map(({ runningSteps }) => runningSteps));
+  if (!handler.isPostponed) await Promise.all(group.map(({ runningSteps }) => runningSteps));
   const stores = describeStores(context, group);
   const restoring = lines([restoreFiles(stores, findServiceHash(context, handler)), listMarkers]);
   // A later run of this provider must read the new markers.

@@ -9,7 +9,7 @@ import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
 import { findRunEvidence } from "../handlers/find-run-evidence.ts";
 import { reportMissedCommands } from "../handlers/missed-commands.ts";
-import { withdrawFinalRuns } from "../handlers/missed-handlers.ts";
+import { reviewFinalRuns } from "../handlers/plan-final-runs.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import { type Change, isCompared } from "./change.ts";
 import { findConflicts } from "./find-conflicts.ts";
@@ -56,7 +56,7 @@ export function reviewPlan(changes: readonly Change[], view: PlanView): PlanRevi
   const conflicts = view === "final" ? [] : findConflicts(compared);
   if (hasErrors(conflicts)) return { conflicts, hazards: [], verdicts: new Map() };
   const verdicts = addForecasts(changes, view);
-  if (view !== "complete") withdrawFinalRuns(changes, verdicts);
+  if (view !== "complete") reviewFinalRuns(changes, verdicts);
   return { conflicts, hazards: reportMissedCommands(changes, verdicts), verdicts };
 }
 

@@ -3,6 +3,7 @@
  * `KEY.SETTINGS.RUN`, so it is written atomically, and a directory listing is enough to read it.
  */
 
+import { printFinalRunMarkers } from "./final-run-records.ts";
 import library from "./private-directories.sh";
 import { printRestoreMarkers } from "./restore/restore-markers.ts";
 import { raw, type Script, script } from "./script.ts";
@@ -20,6 +21,7 @@ ${body}
 /** The script whose output {@link parseChangeRecords} and `parseRestoreMarkers` read. */
 export const listChangeRecords: Script = withDirectories(
   script`for d in $c3x_private_dirs; do cd "$d" && printf 'change %s\n' *; done
+${printFinalRunMarkers}
 ${printRestoreMarkers}`,
 );
 

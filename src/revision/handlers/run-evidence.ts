@@ -34,6 +34,19 @@ export interface RunEvidence {
    */
   readonly isFinal?: true;
   readonly obstacle?: RunObstacle;
+  /** See {@link PlannedFinalRun.awaited}. Only the plans of external engines have it. */
+  readonly awaited?: readonly string[];
+}
+
+/** The findings of a plan about a handler that an external engine deletes before its steps (rule C22). */
+export interface PlannedFinalRun {
+  /** The revision of the handler. */
+  readonly handler: string;
+  readonly runs: boolean;
+  /** The revisions of the steps whose changes precede the run. Several findings for one handler add up. */
+  readonly awaited: readonly string[];
+  /** The number of instances that had been planned before. The finding with the highest one decides on `runs`. */
+  readonly position: number;
 }
 
 /** Returns a decision with additional findings. */

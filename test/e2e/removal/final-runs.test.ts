@@ -3,7 +3,15 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { createProject, labHostsPerTest, listRunners, renderCircuit } from "../engines/changing-hosts.ts";
+import { conn3x } from "../conn3x.ts";
+import {
+  createProject,
+  labHostsPerTest,
+  listRunners,
+  renderCircuit,
+  renderLogin,
+} from "../engines/changing-hosts.ts";
+import { killRun } from "../faults/lost-state-suite.ts";
 
 const unit = `[Service]
 ExecStart=/bin/sleep infinity
@@ -14,6 +22,12 @@ const service = 'step "service" {\nservice {\nname = "gateway"\nrunning = true\n
 const site = `step "site" {\nfile {\npath = "/srv/conf/site"\ncontent = "x"\n}\nnotify = [handler.reload]\n}\n`;
 const handler = 'handler "reload" {\nservice {\nname = "gateway"\naction = "reload"\n}\n}\n';
 const call = (more = "") => `module "site" {\nsource = "./site"\n${more}\n}\n`;
+const key = site.replaceAll("site", "key");
+/** Its check fails while `/srv/invalid` exists, and hangs while `/srv/slow` does. */
+const checkedHandler = handler.replace(
+  /\}\n$/,
+  'check {\ncommand { run = "while test -e /srv/slow; do touch /srv/reached; sleep 0.1; done; ! test -e /srv/invalid" }\n}\n}\n',
+);
 const refused = {
   status: 1,
   output: expect.stringContaining("Error: Cannot reload service gateway after a removal"),
@@ -24,7 +38,7 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
   // Only plans reach this host, so it needs no reset.
   const spare = labHosts(1);
 
-  describe.each(listRunners("cli", "plain"))("$title", (runner) => {
+  describe.each(listRunners("embedded", "cli", "plain"))("$title", (runner) => {
     async function start(moduleBody: string) {
       const [host] = lab.hosts;
       const project = createProject(runner);
@@ -38,8 +52,8 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
         if (runner.isPlain) await project.run(["get"]);
       };
       /** Applies a saved plan, and returns the files that the service has loaded, once for each reload. */
-      const apply = async (steps: string, status = 0) => {
-        await configure(steps);
+      const apply = async (steps: string | undefined, status = 0) => {
+        if (steps !== undefined) await configure(steps);
         const planned = await project.run(["plan", "-out=saved"]);
         expect(planned.status, planned.output).toBe(0);
         const applied = await project.run(["apply", "saved"]);
@@ -50,16 +64,99 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
         await configure(...args);
         return project.plan();
       };
-      return { host, project, apply, plan };
+      const expectFinished = async () => {
+        expect(await project.plan()).toMatchObject({ status: 0 });
+        expect(await host.must("ls /var/lib")).not.toMatch(/conn3x-(restore|final-runs)/);
+      };
+      return { host, project, configure, apply, plan, expectFinished };
     }
 
-    test("fails the plan for a deleted module, and reloads for a disabled one", async () => {
+    test("reloads once for each key that a module call in a .tf file loses", async () => {
+      const { host, project, apply, expectFinished } = await start("");
+      const files = (site + key).replaceAll("conf/", "conf/${var.name}.");
+      const module = join(project.directory, "site");
+      writeFileSync(
+        join(module, "main.circuit.hcl"),
+        `variable "name" {}\ncircuit "site" {\n${files}${handler}}\n`,
+      );
+      expect(await conn3x(module, "compile")).toMatchObject({ status: 0 });
+      const applyKeys = async (...names: string[]) => {
+        const login = renderLogin(lab.lab).replace("ssh {", "ssh = {");
+        const body = `for_each = toset(${JSON.stringify(names)})\nname = each.key\nhosts = { web = "${host.address}" }`;
+        writeFileSync(join(project.directory, "main.tf"), call(body + login));
+        if (runner.isPlain) await project.run(["get"]);
+        return apply(undefined);
+      };
+      await applyKeys("a", "b");
+      expect(await applyKeys("a")).toBe("a.key a.site main");
+      expect(await applyKeys()).toBe("main");
+      await expectFinished();
+    });
+
+    test("reloads once after the last removal and the edit of a file that stays", async () => {
+      const { host, apply, expectFinished } = await start("");
+      const index = (content: string) => site.replaceAll("site", "index").replace('"x"', `"${content}"`);
+      const consistent = handler.replace(
+        /\}\n$/,
+        'check {\ncommand { run = "cd /srv/conf && ls $(cat index)" }\n}\n}\n',
+      );
+      await apply(index("site key") + site + key + consistent);
+      expect(await apply(index("main").replace("notify = [handler.reload]", ""))).toBe("index main");
+      expect(await host.must("cat /srv/conf/index")).toBe("main");
+      await expectFinished();
+    });
+
+    test("restores the files if the final run fails, and repeats the removal", async () => {
+      const { host, apply, expectFinished } = await start(site + key + checkedHandler);
+      await apply(other + call());
+      await host.must("echo '! test -e /srv/conf/key' >/srv/needs-key");
+      await host.must(
+        "sed -i 's|test ! -e /srv/broken|! sh /srv/needs-key|' /etc/systemd/system/gateway.service",
+      );
+      expect(await apply(other, 1)).toBe("key main site");
+      expect(await host.must("ls /srv/conf")).toBe("key\nmain\nsite\n");
+      await host.must("echo false >/srv/needs-key");
+      expect(await apply(other)).toBe("main");
+      await expectFinished();
+    });
+
+    test("keeps the final run pending while its check fails, or until the module returns", async () => {
+      const { host, apply, expectFinished } = await start(site + key + checkedHandler);
+      await apply(other + call());
+      await host.must("touch /srv/invalid");
+      expect(await apply(other, 1)).toBe("");
+      await apply(other, 1);
+      await host.must("rm /srv/invalid");
+      expect(await apply(other + call())).toBe("key main site");
+      await expectFinished();
+    });
+
+    test("reloads in the apply after a kill", async () => {
+      const { host, project, configure, apply, expectFinished } = await start(site + key + checkedHandler);
+      await apply(other + call());
+      await host.must("touch /srv/slow");
+      await configure(other);
+      const killed = project.run(["apply", "-auto-approve"], {});
+      await host.must("timeout 120 sh -c 'until test -e /srv/reached; do sleep 0.1; done'");
+      killRun(project);
+      await killed;
+      expect(await host.must("rm /srv/slow; ls /srv/conf; cat /srv/loaded")).toBe("main\n");
+      expect(await apply(other)).toBe("main");
+      await expectFinished();
+    });
+
+    test.runIf(runner.engine)("fails the plan if the step and the handler have different users", async () => {
+      const { host, apply, plan } = await start("");
+      await host.must("chown deploy /srv/conf");
+      await apply(other + site.replace("notify", "ssh { become = false }\nnotify") + handler);
+      expect(await plan(other)).toMatchObject(refused);
+    });
+
+    test("reloads for a disabled module", async () => {
       const { host, project, apply, plan } = await start(site + handler);
       expect(await apply(other + call())).toBe("main site");
       expect(await project.run(["plan", "-destroy"])).toMatchObject({ status: 0 });
       expect(await plan(other + call(), {})).toMatchObject({ status: 2 });
-      expect(await plan(other)).toMatchObject(refused);
-      expect(await plan("")).toMatchObject(refused);
       await host.must("touch /srv/broken");
       expect(await apply(other + call("when = false"), 1)).toBe("");
       await host.must("rm /srv/broken");
@@ -68,7 +165,7 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       expect(await apply(other)).toBe("");
     });
 
-    test("accepts another handler that reloads the service", async () => {
+    test.runIf(runner.engine)("accepts another handler that reloads the service", async () => {
       const { apply } = await start(site + handler);
       await apply(call());
       expect(await apply(site.replace("conf/site", "conf/next") + handler)).toBe("main next");
@@ -81,11 +178,17 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       expect(await apply(other + call("when = false"))).toBe("");
     });
 
-    test("accepts more removals than the engine plans at once if the service goes too", async () => {
-      const { apply, plan } = await start(site + handler);
-      const sites = call("for_each = { for i in range(12) : i => i }");
+    test("decides on more removals than the engine plans at once", async () => {
+      const { project, apply } = await start("");
+      const files = (site + key).replaceAll("conf/", "conf/${var.name}.");
+      writeFileSync(
+        join(project.directory, "site/main.circuit.hcl"),
+        `variable "name" {}\ncircuit "site" {\n${files}${handler}}\n`,
+      );
+      const sites = call("for_each = { for i in range(12) : i => i }\nname = each.key");
       await apply(other + service + sites);
-      expect(await plan(other + service)).toMatchObject(refused);
+      expect(new Set((await apply(other + service)).split("\n"))).toEqual(new Set(["main"]));
+      await apply(other + service + sites);
       expect(await apply(other)).toBe("");
     });
 
@@ -103,7 +206,8 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
     test("never loses the reload if another step still manages the service", async () => {
       const { apply, plan } = await start(site + service + handler);
       await apply(call() + service);
-      expect(await plan(service)).toMatchObject(refused);
+      expect(await apply(service)).toBe("main");
+      await apply(call() + service);
       if (runner.isPlain) expect(await plan(call("when = false") + service)).toMatchObject(refused);
       else expect(await apply(call("when = false") + service)).toBe("main");
     });

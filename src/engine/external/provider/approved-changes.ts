@@ -15,7 +15,11 @@ import {
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isOnboardedRevision } from "../../../revision/handlers/markers.ts";
-import { type RunEvidence, withRunEvidence } from "../../../revision/handlers/run-evidence.ts";
+import {
+  type PlannedFinalRun,
+  type RunEvidence,
+  withRunEvidence,
+} from "../../../revision/handlers/run-evidence.ts";
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
 import type { Decision } from "../../../revision/plan-decision.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
@@ -26,6 +30,12 @@ import { indexPlannedObjects, type PlannedObjectIndex } from "../../../values/pl
 import { isNull } from "../../../values/value.ts";
 import { getRevision } from "../../plan/idle-revisions.ts";
 import type { PlannedChange } from "../../plan.ts";
+
+/** Returns the final run of a handler that a request deletes, if the review has found one. */
+function listFinalRuns({ prior }: ApplyRequest, evidence?: RunEvidence): readonly PlannedFinalRun[] {
+  if (evidence?.awaited === undefined) return [];
+  return [{ handler: String(getRevision(prior)?.data), runs: true, awaited: evidence.awaited, position: 0 }];
+}
 
 export class ApprovedChanges {
   /** Receives the progress of a running request, together with the changes that the request matches. */
@@ -114,6 +124,7 @@ export class ApprovedChanges {
     const response = await provider.applyResource({
       ...request,
       instance,
+      finalRuns: listFinalRuns(request, found[0]),
       decision: {
         ...decision,
         runEvidence: { ...(found.includes(undefined) ? {} : found[0]), cause: decision.runEvidence?.cause },
