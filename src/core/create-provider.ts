@@ -46,6 +46,7 @@ import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
+import { RequestTracker } from "./host-lifecycle/request-tracker.ts";
 import { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
@@ -215,9 +216,10 @@ export function createProvider({
       stopping.signal,
       request,
     );
+  const activity = new RequestTracker();
   const track = <T>(request: Promise<T>): Promise<T> =>
-    engine === "embedded" ? request : context.walk.removals.track(request);
-  const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone);
+    engine === "embedded" ? request : context.walk.removals.track(activity.track(request));
+  const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone, activity);
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {
     ephemeral,

@@ -329,7 +329,9 @@ export interface ApplyRequest {
   readonly lastRun?: Value | undefined;
   /** Whether the run continues after a failure of the step. Only the embedded engine sends it. */
   readonly ignoresErrors?: boolean;
-  /** Checks whether a handler of the instance's service runs later in this apply. Only the embedded engine sends it (rule C25). */
+  /** Whether Conn3x finishes the other hosts if an external engine fails to apply the instance (rule C8). */
+  readonly finishesOtherHosts?: boolean;
+  /** Checks whether a handler of the instance's service runs later in this apply. A direct run cannot send it (rule C25). */
   readonly precedesHandler?: (() => boolean) | undefined;
   /** Whether `prior` is an object without a sensitive setting outside its login. Only the embedded engine sends it (rule C24). */
   readonly isPriorPublic?: boolean;

@@ -53,7 +53,9 @@ import {
   withBeforeActionAdvice,
   withCauseVariable,
 } from "./before-action.ts";
+import { hasDeferredStart } from "./deferred-start.ts";
 import { getFinalRunNeed, getHandlerObject, mayHaveFinalRun } from "./final-runs.ts";
+import { recordReplacement } from "./replaced-handlers.ts";
 import { runAction, type SkippedAction } from "./run-action.ts";
 import { recordDeletedHandler, takeUnchangedHandler } from "./unchanged-triggers.ts";
 
@@ -67,7 +69,9 @@ export async function applyHandler(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { planned } = request;
-  const unchanged = takeUnchangedHandler(context, kind, request);
+  recordReplacement(context, request);
+  const candidate = takeUnchangedHandler(context, kind, request);
+  const unchanged = candidate && !hasDeferredStart(context, kind, planned) ? candidate : undefined;
   const { outcome, cause } = decideAtApply(context, request, unchanged !== undefined);
   const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
   const restoring = recordHandler(context, kind, request);

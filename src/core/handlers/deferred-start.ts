@@ -4,6 +4,7 @@
  */
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getRoute, getSshBlock } from "../../host/login/index.ts";
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -12,8 +13,12 @@ import type { Value } from "../../values/value.ts";
 import { type ConvergeResult, decideOperations, readAfterApply, verifiedResult } from "../apply/converge.ts";
 import type { StartedStep } from "../apply/started-step.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
+import type { ApplyRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { hasRestoredService } from "../restore/index.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { meetsHandlerNeed } from "./meets-handler-need.ts";
+import { listReplacedHandlers } from "./replaced-handlers.ts";
 
 /** Returns the stopped service that a step has started or tried to start. */
 export function findServiceStart(
@@ -36,15 +41,16 @@ export async function deferStart(step: StartedStep, error: unknown): Promise<Con
   const { context, session, kind, request, desired, progress } = step;
   if (!(error instanceof InstanceFailure) || kind.execution?.started === undefined) throw error;
   if (error.diagnostic.code === "login-lockout") throw error;
-  const precedesHandler = request.precedesHandler?.();
-  // An external engine cannot defer a start, but a restore must know that the old files did not run (rule C24).
-  if (!precedesHandler && (context.engine === "embedded" || isConnectionFailure(error.diagnostic)))
-    throw error;
+  if (isConnectionFailure(error.diagnostic)) throw error;
   try {
     const after = await readAfterApply(step, desired);
     const start = after.state === "present" ? findServiceStart(step, after.facts) : undefined;
-    if (start && !precedesHandler) context.restarts.recordStart(getRoute(session), start, Number.NaN);
-    if (start === undefined || !precedesHandler) throw error;
+    if (start === undefined) throw error;
+    if (!precedesHandler(context, session, request, start)) {
+      // A restore must know that the old files did not run (rule C24).
+      context.restarts.recordStart(getRoute(session), start, Number.NaN);
+      throw error;
+    }
     const { operations } = await decideOperations(step, after);
     if (operations.some((one) => one.do === "refuse")) throw error;
     const result = verifiedResult(step, { ...desired, [start.setting]: null }, [], after);
@@ -55,6 +61,25 @@ export async function deferStart(step: StartedStep, error: unknown): Promise<Con
   } catch {
     throw error;
   }
+}
+
+/**
+ * Checks whether a later handler acts on the service of a step or handler. A direct run knows only the handlers that it has
+ * deleted to replace them, and those that a restore has left pending.
+ *
+ * @param start the failed start of a step
+ */
+export function precedesHandler(
+  context: ProviderContext,
+  session: ReadOnlySession,
+  request: ApplyRequest,
+  start?: RequiredStart,
+): boolean {
+  if (request.precedesHandler !== undefined) return request.precedesHandler();
+  const instance = { type: request.type, after: request.planned };
+  const replaced = listReplacedHandlers(context, session);
+  if (replaced.some(({ type, prior }) => meetsHandlerNeed(instance, { type, after: prior }))) return true;
+  return start !== undefined && hasRestoredService(context, session, start.serviceKey);
 }
 
 /** Implements `Provider.hasDeferredStart`. */

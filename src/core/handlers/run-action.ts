@@ -32,6 +32,7 @@ import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { createHandlerRestore, type HandlerRestore, type RestoringHandler } from "../restore/index.ts";
+import { precedesHandler } from "./deferred-start.ts";
 
 /** The part of the response of a handler whose action did not have to run. */
 export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;
@@ -97,7 +98,8 @@ export async function runAction(
   const handler: ActionRun = { ...change, kind, settings, isFinal, host, service, restore };
 
   const mustStart = service !== undefined && context.restarts.getDeferred(host).has(service.serviceKey);
-  if (mustStart && request.precedesHandler?.()) return skipped("a later handler starts the service");
+  if (mustStart && precedesHandler(context, session, request))
+    return skipped("a later handler starts the service");
   // The decision comes second, because an earlier start no longer counts as recent after a deletion.
   await restore.deleteReturnedFiles();
   const operations = await decideAction(handler, mustStart);

@@ -22,6 +22,7 @@ export { restoreUnfinished } from "./restore-on-failure.ts";
 export type { RestoringHandler } from "./restore-records.ts";
 export {
   hasMigrationRecord,
+  hasRestoredService,
   isRestoreRequested,
   recordHandler,
   sendStoreRequest,

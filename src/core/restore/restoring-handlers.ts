@@ -107,6 +107,18 @@ const listServiceMarkers = (
 ): readonly RestoreMarker[] =>
   engine === "embedded" ? [] : machines.getRestoreMarkers(session).filter(({ state }) => state === "service");
 
+/** Checks whether the host has such a marker for a service, from a handler that this run has not reached. */
+export const hasRestoredService = (
+  context: ProviderContext,
+  session: ReadOnlySession,
+  serviceKey: string,
+): boolean =>
+  listServiceMarkers(context, session).some(
+    ({ store, step }) =>
+      step === computeShortHash(serviceKey) &&
+      context.restores.getHandler(session, store).progress.outcome === undefined,
+  );
+
 /** Returns the hash of a handler's service, or undefined for a command and if the service is not known. */
 export function findServiceHash(context: ProviderContext, handler: RestoringHandler): string | undefined {
   const action = findAction(handler);

@@ -9,11 +9,13 @@ import {
   type ApplyResponse,
   failureResponse,
   isUndeclaredSecret,
+  meetsHandlerNeed,
   type Provider,
   plansAdoption,
   type StepProgress,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { decideHandlerRun } from "../../../revision/handlers/decide-handler-run.ts";
 import { isOnboardedRevision } from "../../../revision/handlers/markers.ts";
 import {
   type PlannedFinalRun,
@@ -42,9 +44,13 @@ export class ApprovedChanges {
   onProgress: ((matches: readonly PlannedChange[], progress: StepProgress) => void) | undefined;
   /** Returns the error with which a change fails before it reaches the provider. */
   findRefusal: ((change: PlannedChange, provider: Provider) => Promise<Diagnostic | undefined>) | undefined;
+  /** Checks whether another apply finishes the other hosts if a change fails. */
+  finishesOtherHosts: (change: PlannedChange) => boolean = () => false;
   /** Whether the changes create a resource of another provider, which may be a machine. */
   createsOtherResources = false;
   readonly #byType = new Map<string, Record<"stored" | "created", PlannedObjectIndex<PlannedChange>>>();
+  /** The changes of handlers that have not started. */
+  #handlers = new Set<PlannedChange>();
   /** The decisions to adopt an object, by address. They outlast the plan of a host batch that no longer finds it. */
   readonly #adopting = new Map<string, Decision>();
   /** The changes that a request has been named after, so that identical steps get their names in plan order. */
@@ -95,6 +101,7 @@ export class ApprovedChanges {
     const pending = changes.filter(({ decision }) => decision.action !== "none");
     for (const { address, decision } of pending)
       if (plansAdoption(decision)) this.#adopting.set(address, decision);
+    this.#handlers = new Set(pending.filter(({ role }) => role === "handler"));
     this.#byType.clear();
     this.createsOtherResources = false;
     for (const [type, group] of Map.groupBy(pending, (change) => change.type)) {
@@ -116,6 +123,7 @@ export class ApprovedChanges {
     const instance = matches.find((change) => !this.#named.has(change)) ?? matches[0];
     if (instance === undefined) return provider.applyResource(request);
     if (isNull(prior)) this.#named.add(instance);
+    if (!isNull(planned)) this.#handlers.delete(instance);
     const refusal = await this.findRefusal?.(instance, provider);
     if (refusal !== undefined) return failureResponse(request, refusal);
     const found = matches.map(({ address }) => this.evidence.get(address));
@@ -125,6 +133,8 @@ export class ApprovedChanges {
       ...request,
       instance,
       finalRuns: listFinalRuns(request, found[0]),
+      finishesOtherHosts: this.finishesOtherHosts(instance),
+      precedesHandler: () => this.#precedesHandler(request, instance),
       decision: {
         ...decision,
         runEvidence: { ...(found.includes(undefined) ? {} : found[0]), cause: decision.runEvidence?.cause },
@@ -152,6 +162,19 @@ export class ApprovedChanges {
       });
     }
     return response;
+  }
+
+  /** Implements `ApplyRequest.precedesHandler`. The members of a circuit run in order, so a handler that has not started is later. */
+  #precedesHandler({ type, planned }: ApplyRequest, { circuit }: PlannedChange): boolean {
+    return this.#handlers.values().some((handler) => {
+      const { outcome, cause } = decideHandlerRun(this.withEvidence(handler));
+      if (handler.circuit !== circuit || outcome === "skipped" || cause === "final_run") return false;
+      const after = unmarkDeep(handler.after).value;
+      return (
+        !hasUnknownCondition(after) &&
+        meetsHandlerNeed({ type, after: planned }, { type: handler.type, after })
+      );
+    });
   }
 
   /** Checks whether an instance that `-adopt` planned to record has run or changed something after all. */

@@ -200,6 +200,8 @@ async function planInSession(
   return {
     ...run,
     async apply() {
+      log.approved.finishesOtherHosts = ({ circuit = "" }) =>
+        mode === "normal" && loaded.circuits.get(circuit)?.circuit.onFailure !== "stop";
       findFrozen = options.includesFrozen ? undefined : watchFreezes(log, taken, loaded, inventory);
       if (stages.length > 1) return applyRollout(session, options, loaded, plan, stages, findFrozen);
       if (!(await findFrozen?.(taken.changes))) return run.apply();
