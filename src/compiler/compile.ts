@@ -47,7 +47,11 @@ import { listProcedures } from "./declare/procedure.ts";
 import { hostsLocalName } from "./generated-names.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
 import { adaptToProcedure } from "./lower/procedure-steps.ts";
-import { buildProviderSettings, withProviderSettings } from "./lower/provider-settings.ts";
+import {
+  buildApplyingSetting,
+  buildProviderSettings,
+  withProviderSettings,
+} from "./lower/provider-settings.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
 import type {
   BackendBlock,
@@ -268,7 +272,7 @@ function compileSettings(
   const { encryption } = declarations;
   return {
     providers,
-    providerSettings,
+    providerSettings: [...providerSettings, ...(isModule ? [] : buildApplyingSetting(circuits, objects))],
     backend,
     ...(procedures.length > 0 && { procedures }),
     ...(fleet && { fleet }),

@@ -135,7 +135,7 @@ describe("hosts that are decoded from a Conn3x resource", () => {
       `circuit "web" {\n  hosts = { a = jsondecode(conn3x_file.x.path) }\n  ${validStep("a")}\n}\nresource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     );
     expect(diagnostics).toEqual([]);
-    expect(providerSettings).toEqual([]);
+    expect(providerSettings.map(({ name }) => name)).toEqual(["circuit_awaits_hosts", "applying"]);
   });
 });
 

@@ -111,3 +111,24 @@ describe("calls that decrypt files", () => {
     ]);
   });
 });
+
+describe("the settings that describe the run to the provider", () => {
+  const listSettings = (text: string) =>
+    emitHcl(compile({ "a.circuit.hcl": text }))
+      .get("conn3x_override.tf")!
+      .match(/(?:applying|circuit_awaits_hosts) += .*/g)
+      ?.map((line) => line.replace(/ +/, " "));
+  const machine = 'resource "terraform_data" "machine" {}\n';
+  const onMachine = (text: string) => text.replace('"10.0.0.1"', "terraform_data.machine.id") + machine;
+
+  it("announce the steps of hosts that depend on a resource", () => {
+    const applying = "applying = terraform.applying";
+    expect(listSettings(circuit("a") + machine)).toEqual([applying]);
+    expect(listSettings(onMachine(circuit("a")))).toEqual(["circuit_awaits_hosts = true", applying]);
+    expect(listSettings(onMachine(circuit("a").replace(validStep("s"), "")))).toEqual([applying]);
+  });
+
+  it("are missing from a circuit module, which must not configure the provider", () => {
+    expect(listSettings(circuit("a").replace(/hosts = .*/, ""))).toBeUndefined();
+  });
+});

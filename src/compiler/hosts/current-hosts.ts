@@ -26,6 +26,8 @@ export interface CurrentHostSettings {
   readonly addresses?: Expression;
   /** Whether the provider's configuration lists the host names. If not, the entry in `circuit_hosts` is null. */
   readonly listsHosts?: boolean;
+  /** Whether the engine can only plan the steps after a resource, data source or module that `hosts` refers to. */
+  readonly awaitsHosts?: boolean;
   /** The map for `circuit_rollouts`, if the circuit has a `rollout` block. */
   readonly rollout?: Expression | undefined;
   /** The entries of `circuit_groups`. */
@@ -52,7 +54,14 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
   const listed = buildHostList(circuit.hosts, context);
   const addresses = build.object({ [circuit.name]: listed ?? build.nullValue() });
   const groups = buildCircuitGroups(circuit, hosts, locals);
-  return { files, addresses, listsHosts: listed !== undefined, rollout: describeRollout(context), groups };
+  return {
+    files,
+    addresses,
+    listsHosts: listed !== undefined,
+    awaitsHosts: !isListed(circuit.hosts, locals),
+    rollout: describeRollout(context),
+    groups,
+  };
 }
 
 /** Builds the size of the first batch, and the number of hosts that a percentage refers to. */

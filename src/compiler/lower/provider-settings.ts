@@ -5,12 +5,14 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
 import { allCircuitsKey } from "../../host/login/index.ts";
 import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { findGrantFormat } from "../../resources/framework/sensitive-paths.ts";
 import type { DeclaredObjects } from "../check/references.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
-import type { Configuration, Resource } from "../model.ts";
+import type { Configuration, ModuleCall, Resource } from "../model.ts";
+import { collectConfigurations } from "../source/collect-configurations.ts";
 import type { CircuitCompileResult } from "./circuit.ts";
 import { buildCredentialMaps } from "./credentials/step-credentials.ts";
 import { buildSecretSettings } from "./secret-settings.ts";
@@ -41,11 +43,13 @@ export function buildProviderSettings(
         circuits.map(({ circuit }) => circuit),
         declared,
       );
+  const awaiting = isModule ? undefined : findAwaitingSteps(circuits, declared);
   // A circuit without steps has no instances from which the provider could learn its hosts.
   const listsHosts =
     hosts.length > 0 &&
     (forgetting.length > 0 ||
       hostChanges.length > 0 ||
+      (awaiting !== undefined && circuits.some(({ current }) => !current.awaitsHosts)) ||
       hasRevocableAccess(declared, kinds) ||
       circuits.some(({ circuit }) => !circuit.isCalled && circuit.sequence.length === 0));
   const groups = [...new Map(circuits.flatMap(({ current }) => current.groups ?? []))].map(([key, map]) =>
@@ -67,6 +71,9 @@ export function buildProviderSettings(
       "circuit_rollouts",
       circuits.flatMap(({ current }) => current.rollout ?? []),
     ),
+    ...(awaiting
+      ? [buildAt(awaiting).attribute("circuit_awaits_hosts", buildAt(awaiting).keyword(true))]
+      : []),
     ...hostChanges,
     ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
     ...buildMergedMap("circuit_groups", groups),
@@ -77,6 +84,45 @@ export function buildProviderSettings(
     ...(isModule ? [] : buildMergedMap("circuit_credentials", buildCredentialMaps(declared, kinds))),
   ];
 }
+
+/**
+ * Builds the provider's `applying` for a root module that has circuits. It is only for the generated files, because the
+ * embedded engine does not evaluate `terraform.applying`.
+ */
+export function buildApplyingSetting(
+  circuits: readonly CircuitCompileResult[],
+  declared: DeclaredObjects,
+): readonly Attribute[] {
+  if (circuits.some(({ circuit }) => circuit.isCalled)) return [];
+  const origin = circuits[0]?.circuit ?? declared.modules.values().find(callsSteps);
+  if (origin === undefined) return [];
+  const build = buildAt(origin.range);
+  return [build.attribute("applying", build.path("terraform", "applying"))];
+}
+
+/** Returns the range of a circuit or module call whose steps may have to wait for the objects of another provider. */
+function findAwaitingSteps(
+  circuits: readonly CircuitCompileResult[],
+  { modules, unsupportedBlocks }: DeclaredObjects,
+): SourceRange | undefined {
+  if (circuits.some(({ circuit }) => circuit.isCalled)) return undefined;
+  const awaiting = circuits.find(
+    ({ circuit, current }) => current.awaitsHosts && circuit.sequence.length > 0,
+  );
+  if (awaiting !== undefined) return awaiting.circuit.range;
+  const usesOtherProviders = unsupportedBlocks.some(({ block }) =>
+    /^(?:resource|data|module)$/.test(block.type),
+  );
+  if (!usesOtherProviders) return undefined;
+  const inCircuits = new Set(circuits.flatMap(({ calls }) => calls).map(({ name }) => name));
+  return modules.values().find((call) => !inCircuits.has(call.name) && callsSteps(call))?.range;
+}
+
+const callsSteps = ({ configuration }: ModuleCall): boolean =>
+  configuration !== undefined &&
+  collectConfigurations(configuration).some(({ circuits }) =>
+    circuits.some(({ sequence }) => sequence.length > 0),
+  );
 
 const hasRevocableAccess = (
   { resources, modules }: Pick<Configuration, "resources" | "modules">,

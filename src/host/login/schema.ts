@@ -375,6 +375,16 @@ export const providerBlock: BlockSchema = {
       description:
         "Whether plain OpenTofu and Terraform may change all hosts of a circuit with a `rollout` block at once. By default, their plan fails if it would change more hosts than the first batch has. `conn3x apply` always follows the rollout.",
     }),
+    applying: bool({
+      optional: true,
+      description:
+        "Set it to `terraform.applying`, so that the provider can distinguish the plan of `tofu apply` from the changes that follow. Conn3x generates it when it compiles the circuits of a root module.",
+    }),
+    circuit_awaits_hosts: bool({
+      optional: true,
+      description:
+        "Whether the hosts of a circuit depend on a resource or data source. The plan of a deletion then waits for their steps, which may still declare the object. Conn3x generates it when it compiles circuits.",
+    }),
     circuit_rollouts: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       description:
