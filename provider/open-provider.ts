@@ -5,13 +5,14 @@ import { loadPlugins } from "../src/plugins/load-plugins.ts";
 import { isNull } from "../src/values/value.ts";
 import { withAdoptionWarnings } from "./adapters/adoption-warnings.ts";
 import { withBootWait } from "./adapters/boot-wait.ts";
+import { withBootingHosts } from "./adapters/booting-hosts.ts";
 import { withDeferredFacts } from "./adapters/deferred-facts.ts";
 import { withEarlierRunWarnings } from "./adapters/earlier-run-warnings.ts";
 import { withoutEditedFileSizes } from "./adapters/edited-content.ts";
 import { createSettingsCheck } from "./adapters/embedded-only-settings.ts";
 import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
 import {
-  detectApplyPhase,
+  describeRun,
   detectConfigGeneration,
   detectDestroy,
   detectForcedReplacement,
@@ -52,6 +53,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   (provider) => withPlanCheck(provider, isApplyingFile, createRolloutCheck),
   (provider) => withPlanCheck(provider, isApplyingFile, createNewMaintenanceCheck),
   withUnavailableHostCheck,
+  withBootingHosts,
   withFinalRunPlans,
   withSideEffectWarnings,
   withAdoptionWarnings,
@@ -73,7 +75,7 @@ export async function openProvider(): Promise<Provider> {
     sessions,
     problems,
     engine: "standalone",
-    getApplyPhase: detectApplyPhase,
+    describeRun,
   });
   for (const adapt of adapters) provider = await adapt(provider);
   return { ...provider, isValidating: detectValidation, isGeneratingConfig: detectConfigGeneration };

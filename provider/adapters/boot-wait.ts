@@ -23,17 +23,7 @@ export function withBootWait(
 ): Provider {
   const stopping = new AbortController();
   let hasApplied = false;
-  const poll = memoize(async (session: ReadOnlySession): Promise<void> => {
-    const { defaulted, retries } = session.login;
-    if (retries !== undefined || !defaulted?.includes("connectTimeout")) return;
-    const deadline = Date.now() + bootTimeoutMs;
-    while (session.access.current() === undefined && !stopping.signal.aborted && Date.now() < deadline) {
-      if (!(await isUnreachable(session))) return;
-      // The session would otherwise repeat the failure without connecting.
-      await session.reset();
-      await delay(1000, undefined, { signal: stopping.signal }).catch(() => undefined);
-    }
-  });
+  const poll = memoize((session: ReadOnlySession) => waitForBoot(session, stopping.signal));
   const wait = async (type: string, config: Value, prior?: Value): Promise<void> => {
     const isNew = (prior === undefined || isNull(prior)) && getFields(config)?.get("when")?.data !== false;
     const login = getSshBlock(config);
@@ -57,4 +47,17 @@ export function withBootWait(
       provider.stop();
     },
   };
+}
+
+/** Polls a host that has not responded yet, unless its login has its own `connect_timeout` or `retries`. */
+export async function waitForBoot(session: ReadOnlySession, stopping: AbortSignal): Promise<void> {
+  const { defaulted, retries } = session.login;
+  if (retries !== undefined || !defaulted?.includes("connectTimeout")) return;
+  const deadline = Date.now() + bootTimeoutMs;
+  while (session.access.current() === undefined && !stopping.aborted && Date.now() < deadline) {
+    if (!(await isUnreachable(session))) return;
+    // The session would otherwise repeat the failure without connecting.
+    await session.reset();
+    await delay(1000, undefined, { signal: stopping }).catch(() => undefined);
+  }
 }

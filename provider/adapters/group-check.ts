@@ -1,11 +1,11 @@
 /** @module Refuses a plan that removes objects while a group in the state has vanished from the inventory. */
 import { deletesFromHost, type Provider } from "../../src/core/index.ts";
-import { detectDestroy, detectRefreshOnly, isApplyCommand } from "./engine-command.ts";
+import { detectDestroy, detectRefreshOnly, isApplyingFile } from "./engine-command.ts";
 import { withPlanCheck } from "./plan-check.ts";
 
 export function withGroupCheck(provider: Provider): Provider {
   const groups = provider.storedGroups;
-  return withPlanCheck(provider, isApplyCommand, () => {
+  return withPlanCheck(provider, isApplyingFile, () => {
     if (detectDestroy() || detectRefreshOnly()) groups?.pause();
     let removesObjects = false;
     // The removal may be planned before the instance that has stored the group is read.

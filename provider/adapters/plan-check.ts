@@ -7,6 +7,7 @@ import { isSkipped } from "../../src/revision/skipped-instances.ts";
 import { getFields, getStringAt } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
+import { readApplying } from "./engine-command.ts";
 
 /** An instance that the engine has planned. */
 export interface ObservedPlan extends PlanRequest, PlanResponse {
@@ -24,11 +25,11 @@ export type PlanCheck = (plan: ObservedPlan) => Diagnostic | undefined | Promise
  * and is not checked, because an error would then leave hosts half-changed.
  *
  * @param createCheck is called with the provider's configuration at the start of each plan
- * @param isApplyCommand whether the engine is running `apply`. That command may also plan, which a refresh reveals.
+ * @param isApplyingFile whether the engine is applying a saved plan, for a configuration without the `applying` setting
  */
 export function withPlanCheck(
   provider: Provider,
-  isApplyCommand: () => boolean,
+  isApplyingFile: () => boolean,
   createCheck: (config: Value) => PlanCheck,
 ): Provider {
   let check: PlanCheck | undefined;
@@ -37,12 +38,8 @@ export function withPlanCheck(
     ...provider,
     configure(config, ...rest) {
       check = createCheck(config);
-      isApplying = isApplyCommand();
+      isApplying = readApplying(config) ?? isApplyingFile();
       return provider.configure(config, ...rest);
-    },
-    readResource(request) {
-      isApplying = false;
-      return provider.readResource(request);
     },
     applyResource(request) {
       isApplying = true;

@@ -87,10 +87,12 @@ export function withPlanReview(provider: Provider): Provider {
     const response = await provider.planResource(request);
     const { action, keeps } = response.decision;
     if (action !== "delete" || keeps !== undefined) return response;
+    // This error may be about another instance, so a second plan of this one would lose it.
+    if (response.diagnostics.some(({ code }) => code === "access-removal-ambiguous")) return response;
     const hasObject =
       getPath(request.prior, at("on_remove")) !== undefined && !wasSkipped(getFields(request.prior));
     if (!hasObject || view.removals.isApplying || detectDestroy()) return response;
-    await provider.waitForOtherPlans?.();
+    await provider.waitForOtherPlans?.(request.prior);
     const kept = view.removals.findKept(await describeChange(request, response));
     if (kept.length === 0) return response;
     const keeping = await provider.planResource({ ...request, kept });

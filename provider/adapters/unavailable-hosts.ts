@@ -7,7 +7,7 @@ import { isConnectionFailure, type Provider, unavailableHostError } from "../../
 import { getDeclaredRoute, getSshBlock } from "../../src/host/login/index.ts";
 import type { DeclaredRoute } from "../../src/values/host-identifiers.ts";
 import { isNull } from "../../src/values/value.ts";
-import { isApplyCommand } from "./engine-command.ts";
+import { isApplyingFile } from "./engine-command.ts";
 import { withPlanCheck } from "./plan-check.ts";
 
 export function withUnavailableHostCheck(provider: Provider): Provider {
@@ -19,7 +19,7 @@ export function withUnavailableHostCheck(provider: Provider): Provider {
       unread.add(getDeclaredRoute(getSshBlock(request.current)));
     return response;
   };
-  return withPlanCheck({ ...provider, readResource }, isApplyCommand, () => {
+  return withPlanCheck({ ...provider, readResource }, isApplyingFile, () => {
     const unavailable = new Map<DeclaredRoute, "frozen" | "down">();
     const available = new Set<DeclaredRoute | undefined>();
     return async ({ ssh, planned, unseen, changesHost }) => {

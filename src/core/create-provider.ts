@@ -44,7 +44,8 @@ import {
 } from "./handlers/late-removals.ts";
 import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
-import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
+import { type EngineRun, EngineWalk } from "./host-lifecycle/engine-walk.ts";
+import { createLateHostCheck } from "./host-lifecycle/late-hosts.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { RequestTracker } from "./host-lifecycle/request-tracker.ts";
 import { StoredGroups } from "./host-lifecycle/stored-groups.ts";
@@ -60,7 +61,7 @@ import { deleteSavedOrigins } from "./ownership/origin-records.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
-import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
+import type { ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "./provider-context.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./provider-settings.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
@@ -118,8 +119,8 @@ export interface ProviderOptions {
   readonly problems?: readonly Diagnostic[];
   /** See {@link ProviderContext.engine}. Defaults to `embedded`. */
   readonly engine?: ProviderContext["engine"];
-  /** Returns whether an external engine that plans without a refresh is applying. By default, it returns `no`. */
-  readonly getApplyPhase?: () => ApplyPhase;
+  /** Describes the command of an external engine. It is called with each configuration of the provider. */
+  readonly describeRun?: (config: Value) => EngineRun;
   /** Defaults to `available` with the embedded engine, and to `unsupported` otherwise. */
   readonly unmasking?: Unmasking;
 }
@@ -131,7 +132,7 @@ export function createProvider({
   plannedChanges = createPlannedChanges(),
   problems = [],
   engine = "embedded",
-  getApplyPhase,
+  describeRun = () => ({}),
   unmasking = engine === "embedded" ? "available" : "unsupported",
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
@@ -160,7 +161,7 @@ export function createProvider({
     stopping: stopping.signal,
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
-    walk: new EngineWalk(getApplyPhase),
+    walk: new EngineWalk(),
     localTrees: new Map(),
     ansibleScans: new Map(),
     prefetches: new Map(),
@@ -218,7 +219,7 @@ export function createProvider({
     );
   const activity = new RequestTracker();
   const track = <T>(request: Promise<T>): Promise<T> =>
-    engine === "embedded" ? request : context.walk.removals.track(activity.track(request));
+    context.walk.otherPlans?.track(activity.track(request)) ?? request;
   const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone, activity);
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {
@@ -244,7 +245,10 @@ export function createProvider({
         else registerDocumentValues(collectStrings(secret));
       }
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
-      context.walk = new EngineWalk(getApplyPhase);
+      const run = describeRun(config);
+      const isOnLateHost = run.plansEverything ? createLateHostCheck(config) : undefined;
+      const waits = engine === "embedded" ? undefined : { stopping: stopping.signal, isOnLateHost };
+      context.walk = new EngineWalk(run, waits);
       storedGroups.configure(config);
       context.localTrees.clear();
       context.ansibleScans.clear();
@@ -371,7 +375,7 @@ export function createProvider({
         await listResources(context, request),
       );
     },
-    waitForOtherPlans: () => context.walk.removals.waitUnlessCrowded(),
+    waitForOtherPlans: (prior) => context.walk.otherPlans?.waitUnlessCrowded(prior),
     async confirmApply() {
       await Promise.all([deleteSavedOrigins(context), finishHolds(context)]);
     },

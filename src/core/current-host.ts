@@ -41,7 +41,10 @@ export function planOnCurrentHost(context: ProviderContext, request: PlanRequest
     return needsIdentity ? withMachine(context, request, planning) : planning;
   }
   return withMachine(context, request, planning).then(async (response) => {
-    if (!isNull(request.config)) context.walk.removals.recordPlanned(request.prior, response.planned);
+    if (!isNull(request.config)) {
+      context.walk.removals.recordPlanned(request.prior, response.planned);
+      context.walk.otherPlans?.notify(response.planned);
+    }
     // An external engine refreshes at the stored address, so only the plan shows that an address is still configured.
     const session = findSession(context, getSshBlock(request.config));
     const isIdentified = session !== undefined && context.machines.isIdentified(session);
@@ -147,6 +150,7 @@ export async function applyOnCurrentHost(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { type, prior, planned, plannedPrivate } = request;
+  context.walk.recordApply();
   if (isNull(prior) && context.engine !== "embedded") context.walk.removals.recordCreated(type, planned);
   if (isNull(prior)) return applyResource(context, request);
   if (context.engine === "embedded") {

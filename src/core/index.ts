@@ -61,6 +61,7 @@ export { listBlockSchema, validateListBlock } from "./import/list-block.ts";
 export { getResourceIdentity } from "./import/resource-identity.ts";
 export { formatIdentityImportId, parseCircuitImportId, parseHostlessImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";
+export type { EngineRun } from "./host-lifecycle/engine-walk.ts";
 export type { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 export { deletesFromHost } from "./objects/object-removal.ts";
 export { privateDataForDelete } from "./stored/planned-private-data.ts";

@@ -609,7 +609,7 @@ export interface Provider {
     maskText(text: string): string;
   };
   /** Waits until an external engine has planned the instances that do not depend on a waiting destroy, if that is cheap. */
-  waitForOtherPlans?(): Promise<void>;
+  waitForOtherPlans?(prior: Value): Promise<void> | undefined;
   /** Reports that an external engine has finished its apply and saves the state. It never fails. */
   confirmApply?(): Promise<void>;
   /** Signals running calls to stop at the next safe point, and prevents new changes from starting. */

@@ -69,11 +69,12 @@ export function refreshWithLateRemovals(
   if (request.isEnding || context.engine !== "embedded")
     getRecords(context.walk).ending.add(getOwnerRevision(request.current));
   const awaited = decodePrivateField(request.private)?.awaited ?? null;
-  return isStringArray(awaited) ? markIfOutstanding(context, awaited, reading) : reading;
+  return isStringArray(awaited) ? markIfOutstanding(context, request, awaited, reading) : reading;
 }
 
 async function markIfOutstanding(
-  { walk, engine }: ProviderContext,
+  { walk }: ProviderContext,
+  { current }: ReadRequest,
   awaited: readonly string[],
   reading: Promise<ReadResponse>,
 ): Promise<ReadResponse> {
@@ -81,7 +82,7 @@ async function markIfOutstanding(
   const listOutstanding = () => awaited.filter((revision) => ending.has(revision));
   // The embedded engine starts all reads in one tick. Other engines may not have planned a configured instance yet.
   await setImmediate();
-  if (engine !== "embedded" && listOutstanding().length > 0) await walk.removals.waitForOtherPlans();
+  if (listOutstanding().length > 0) await walk.otherPlans?.wait(current);
   const response = await reading;
   const outstanding = listOutstanding();
   return outstanding.length > 0

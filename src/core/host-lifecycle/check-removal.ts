@@ -25,8 +25,7 @@ export async function checkRemoval(
     kind.role === "action"
       ? getDeletionCause(prior, planned.private) !== undefined
       : planned.decision.keeps === undefined;
-  // During an apply, the engine only plans the removal of objects that it has just replaced.
-  if (!actsOnHost || context.walk.applyPhase === "yes") return undefined;
+  if (!actsOnHost || context.walk.isReplanningDestroys) return undefined;
   const ambiguity = checkRemovalIsUnambiguous(context, prior);
   if (ambiguity !== undefined) return ambiguity;
   // Conn3x may still decide to forget the host once the plan is complete.

@@ -7,15 +7,20 @@
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { generateRevision } from "../../revision/revision.ts";
-import type { Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import type { ApplyPhase } from "../provider.ts";
+import { OtherPlans, type OtherPlansOptions, type StoredObject } from "./other-plans.ts";
 import type { PriorCorrection } from "./prior-correction.ts";
 import { RemovalEvidence } from "./removal-evidence.ts";
 
-interface StoredObject {
-  readonly type: string;
-  readonly prior: Value;
+/** The information about the command of an external engine that the plugin protocol lacks. */
+export interface EngineRun {
+  /** Returns whether an engine that plans without a refresh is applying. By default, it returns `no`. */
+  readonly getApplyPhase?: () => ApplyPhase;
+  /** Whether that result is only derived from a command that both plans and applies. */
+  readonly isPhaseGuessed?: boolean;
+  /** Whether this walk may be a plan of every configured instance, so that a destroy can wait for some of them. */
+  readonly plansEverything?: boolean;
 }
 
 /** One pass of an engine over its instances, which starts when the provider is configured. */
@@ -31,22 +36,40 @@ export class EngineWalk {
   /** The keys of the records to delete from each host once the engine has finished the apply. */
   readonly savedRecords = new Map<ReadOnlySession, Set<string>>();
   readonly removals = new RemovalEvidence();
-  #getApplyPhase: (() => ApplyPhase) | undefined;
+  /** It is absent for the embedded engine, which decides on removals once its plan is complete. */
+  readonly otherPlans: OtherPlans | undefined;
+  readonly #run: EngineRun;
+  #hasRefreshed = false;
+  #hasApplied = false;
   readonly #corrections = new Map<string, PriorCorrection>();
   readonly #warnings = new Set<string>();
 
-  constructor(getApplyPhase?: () => ApplyPhase) {
-    this.#getApplyPhase = getApplyPhase;
+  constructor(run: EngineRun = {}, waits?: OtherPlansOptions) {
+    this.#run = run;
+    this.otherPlans = waits && new OtherPlans(this.removals, waits);
   }
 
   /** Whether an external engine is planning again as part of an apply. */
   get applyPhase(): ApplyPhase {
-    return this.#getApplyPhase?.() ?? "no";
+    return this.#hasRefreshed ? "no" : (this.#run.getApplyPhase?.() ?? "no");
+  }
+
+  /**
+   * Whether the destroys that are planned now belong to an apply, which only plans those of replaced objects. This does not
+   * depend on a refresh, because Terraform may plan a destroy without one.
+   */
+  get isReplanningDestroys(): boolean {
+    return this.#run.isPhaseGuessed ? this.#hasApplied : this.applyPhase === "yes";
   }
 
   /** Records a refresh, which proves that the walk is not an apply. */
   recordRefresh(): void {
-    this.#getApplyPhase = undefined;
+    this.#hasRefreshed = true;
+  }
+
+  /** Records a request for a change, which proves that the walk is an apply. */
+  recordApply(): void {
+    this.#hasApplied = true;
   }
 
   /** Records how the latest read of an object differs from its prior state. */

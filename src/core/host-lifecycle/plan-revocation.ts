@@ -16,6 +16,7 @@ import { describeObject } from "../review/describe-object.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import type { StoredObject } from "./other-plans.ts";
 import { isDelegated } from "./removal-evidence.ts";
 
 /** Plans a destroy. Under plain OpenTofu and Terraform, it fails if the result depends on a cause that is not known. */
@@ -34,11 +35,10 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
   }
   const data = { ...current, removalCause: undefined, kept: [] };
   const revokes = decideStoredRemoval(kind, stored, data).outcome === "revoke";
-  const isStandalone = context.engine === "standalone";
   // The other plans show the cause, and the grants in a file that must stay.
-  const needsOtherPlans = isStandalone || request.keepsAccess === undefined || hasGrants;
+  const needsOtherPlans = request.keepsAccess === undefined || hasGrants;
   const isOpen = revokes && !request.keepsAccess && needsOtherPlans;
-  if (isOpen && context.engine !== "embedded") await context.walk.removals.waitForOtherPlans();
+  if (isOpen) await context.walk.otherPlans?.wait(prior);
   const keepsAccess = request.keepsAccess ?? inferKeepsAccess(context, request);
   const response = await planResource(context, {
     ...request,
@@ -48,9 +48,10 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
     }),
   });
   if (keepsAccess !== undefined || !revokesExistingAccess(response.decision)) return response;
-  // During an apply, the engine only plans the removal of objects that it has replaced.
-  if (context.walk.applyPhase === "yes") return response;
-  return prependDiagnostics([unknownCauseError(request)], response);
+  if (context.walk.isReplanningDestroys) return response;
+  // The response revokes the access, which is right unless the host has been removed.
+  const unconfirmed = await context.walk.otherPlans?.confirmHost(request);
+  return unconfirmed ? prependDiagnostics([unknownCauseError(unconfirmed)], response) : response;
 }
 
 /** Returns whether the host of an instance has left the configuration, or undefined if the provider cannot determine that. */
@@ -65,7 +66,7 @@ function inferKeepsAccess(
   return engine === "attached" ? true : undefined;
 }
 
-const unknownCauseError = ({ type, prior }: PlanRequest): Diagnostic =>
+const unknownCauseError = ({ type, prior }: StoredObject): Diagnostic =>
   errorDiagnostic(
     "access-removal-ambiguous",
     `Cannot determine whether to revoke access: ${describeObject(type, prior)}`,

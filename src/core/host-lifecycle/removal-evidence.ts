@@ -9,13 +9,9 @@ import { getFields, getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { RemovalScopes } from "../objects/removal-scopes.ts";
-import { RequestTracker } from "./request-tracker.ts";
 
 /** Checks whether a stored object belongs to a step or handler with `run_on`. */
 export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("delegated")?.data === true;
-
-/** Each waiting destroy occupies one of the engine's ten parallel operations. */
-const maxOptionalWaits = 5;
 
 /** The requests of one plan or apply of an external engine. */
 export class RemovalEvidence {
@@ -26,14 +22,6 @@ export class RemovalEvidence {
   /** The scopes of all hosts, for the steps with `run_on`. */
   readonly #allScopes = new RemovalScopes();
   readonly #created = new Set<string>();
-  #quiet: Promise<void> | undefined;
-  readonly #requests = new RequestTracker();
-  readonly #optionalWaits: (() => void)[] = [];
-
-  /** Keeps the destroys waiting during a refresh, or during the plan of a configured instance. */
-  track<T>(request: Promise<T>): Promise<T> {
-    return this.#requests.track(request);
-  }
 
   /** Records an instance that is in the configuration. `prior` is null if the instance is new. */
   recordPlanned(prior: Value, planned: Value): void {
@@ -51,25 +39,6 @@ export class RemovalEvidence {
     }
     for (const scopes of [this.#allScopes, this.#getScopes(to), this.#getScopes(stored ? from : to)])
       scopes.record(planned, prior);
-  }
-
-  /**
-   * Waits until the engine has stopped sending configured instances, because it plans those of a removed resource first.
-   * Instances that depend on a waiting destroy are still missing then. Only the first pause counts, to limit the delay.
-   */
-  waitForOtherPlans(): Promise<void> {
-    this.#quiet ??= this.#requests.waitForPause();
-    return this.#quiet;
-  }
-
-  /** Waits like {@link waitForOtherPlans}, but ends all such waits once they would slow down the rest of the plan. */
-  waitUnlessCrowded(): Promise<void> {
-    return new Promise((resolve) => {
-      void this.waitForOtherPlans().then(resolve);
-      this.#optionalWaits.push(resolve);
-      if (this.#optionalWaits.length <= maxOptionalWaits) return;
-      for (const end of this.#optionalWaits.slice(-maxOptionalWaits - 1)) end();
-    });
   }
 
   /** Checks whether a configured instance has been planned on the host of a stored object. */

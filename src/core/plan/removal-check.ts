@@ -94,6 +94,7 @@ export async function checkRemoval(
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
     const [checkResult, left, edits, forecast, removalNotes, facts] = await Promise.all([
       checkAbsentState(context, kind, session, {
+        instance: prior,
         stored,
         ownership: getPlannedOwnership({ context, session, kind }, prior, data),
         data,
@@ -223,6 +224,7 @@ async function diffRemoval(
 }
 
 interface StoredObjectRemoval {
+  readonly instance: Value;
   readonly stored: PlainObject;
   readonly ownership: Ownership;
   readonly data: PrivateData;
@@ -233,7 +235,7 @@ async function checkAbsentState(
   context: ProviderContext,
   kind: StepKind,
   session: ReadOnlySession,
-  { stored, ownership, data, mayFollow }: StoredObjectRemoval,
+  { instance, stored, ownership, data, mayFollow }: StoredObjectRemoval,
 ): Promise<PlanCheckResult> {
   if (kind.removal?.asSettings === undefined) return emptyCheckResult;
   const gone = mergeValues(
@@ -255,8 +257,7 @@ async function checkAbsentState(
       ? kind.removal?.findSuccessors?.(found.facts, getRunContext(context, session))
       : undefined;
   // An external engine may plan the successor after the removal.
-  if (context.engine !== "embedded" && findSuccessors()?.length === 0)
-    await context.walk.removals.waitForOtherPlans();
+  if (findSuccessors()?.length === 0) await context.walk.otherPlans?.wait(instance);
   const checked = checkStep(kind, {
     object: gone,
     found,

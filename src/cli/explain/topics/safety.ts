@@ -123,7 +123,7 @@ export const safety: ExplanationTopic = {
       codes: ["access-removal-ambiguous"],
       title: "The provider cannot determine whether to revoke access",
       cause: [
-        "Removing a step revokes its access, whereas removing a host keeps it. OpenTofu and Terraform do not report the cause of a destroy, so the provider infers it from the hosts that the circuits list and from the other instances of the plan. That is impossible if the hosts come from resources or modules, and the engine has planned nothing else on the host.",
+        "Removing a step revokes its access, whereas removing a host keeps it. OpenTofu and Terraform do not report the cause of a destroy, so the provider infers it from the hosts that the circuits list and from the other instances of the plan. That is impossible if the hosts come from resources or modules, and the engine plans nothing else on the host. The provider waits for such an instance until the engine has been silent for a minute.",
       ],
       fix: [
         'Use `conn3x apply -engine=tofu` (or `-engine=terraform`), which reads the cause from the configuration. Alternatively, restore the step and its host, and apply `when = false` to revoke the access or `on_remove = "keep"` to keep it.',

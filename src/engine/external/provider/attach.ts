@@ -120,7 +120,7 @@ export async function attachProvider(
       sessions: shared,
       plannedChanges,
       engine: "attached",
-      getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes"),
+      describeRun: () => ({ getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes") }),
     });
     const isApplying = () => appliedPlanFile !== undefined;
     const waiting = withBootWait(
