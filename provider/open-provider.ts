@@ -4,6 +4,7 @@ import { createSessionPool } from "../src/host/ssh/index.ts";
 import { loadPlugins } from "../src/plugins/load-plugins.ts";
 import { isNull } from "../src/values/value.ts";
 import { withAdoptionWarnings } from "./adapters/adoption-warnings.ts";
+import { createApprovedChangeLookup } from "./adapters/approved-change-lookup.ts";
 import { withBootWait } from "./adapters/boot-wait.ts";
 import { withBootingHosts } from "./adapters/booting-hosts.ts";
 import { withDeferredFacts } from "./adapters/deferred-facts.ts";
@@ -17,6 +18,7 @@ import {
   detectDestroy,
   detectForcedReplacement,
   detectValidation,
+  findAppliedPlanFile,
   isApplyingFile,
 } from "./adapters/engine-command.ts";
 import { withFinalRunPlans } from "./adapters/final-run-plans.ts";
@@ -76,6 +78,7 @@ export async function openProvider(): Promise<Provider> {
     problems,
     engine: "standalone",
     describeRun,
+    listApprovedChanges: createApprovedChangeLookup(findAppliedPlanFile),
   });
   for (const adapt of adapters) provider = await adapt(provider);
   return { ...provider, isValidating: detectValidation, isGeneratingConfig: detectConfigGeneration };

@@ -15,11 +15,11 @@ import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts"
 import { isNull, type Value } from "../../src/values/value.ts";
 import { findAppliedPlanFile } from "./engine-command.ts";
 import { createPinnedValueRestorer } from "./pinned-values.ts";
-import type { SavedChange, SavedChangeLookup } from "./saved-plan-changes.ts";
+import type { SavedChange, SavedPlan } from "./saved-plan-changes.ts";
 
 /** Imports the reader lazily, because loading its protobuf library would delay the start of the engine. */
-const readPlanFile = async (path: string | undefined): Promise<SavedChangeLookup | undefined> =>
-  path === undefined ? undefined : (await import("./saved-plan-changes.ts")).readSavedChanges(path);
+const readPlanFile = async (path: string | undefined): Promise<SavedPlan | undefined> =>
+  path === undefined ? undefined : (await import("./saved-plan-changes.ts")).readSavedPlan(path);
 
 /**
  * Wraps a provider so that it reports the cause if a plan call contradicts the plan that is being applied. The
@@ -28,7 +28,7 @@ const readPlanFile = async (path: string | undefined): Promise<SavedChangeLookup
  * @param findPlanFile returns the path of that plan, or undefined if there is none. It is called at most once.
  */
 export function withLocalFileChecks(provider: Provider, findPlanFile = findAppliedPlanFile): Provider {
-  let reading: Promise<SavedChangeLookup | undefined> | undefined;
+  let reading: Promise<SavedPlan | undefined> | undefined;
   const byType = new Map<
     string,
     { readonly restorePinned: (planned: Value) => Value; readonly findChanged: ChangedAttributeFinder }
@@ -39,13 +39,13 @@ export function withLocalFileChecks(provider: Provider, findPlanFile = findAppli
       const fresh = await provider.planResource(request);
       if (isNull(request.config) || hasErrors(fresh.diagnostics)) return fresh;
       reading ??= readPlanFile(findPlanFile());
-      const lookUp = await reading;
-      if (lookUp === undefined) return fresh;
+      const saved = await reading;
+      if (saved === undefined) return fresh;
 
       const schema = provider.schema.resources.get(request.type)!;
       const type = schemaType(schema);
       if (!byType.has(request.type)) {
-        const changes = lookUp(request.type, type);
+        const changes = saved.listChanges(request.type, type).filter(({ planned }) => !isNull(planned));
         byType.set(request.type, {
           restorePinned: createPinnedValueRestorer(changes, schema),
           findChanged: createChangedAttributeFinder(changes, Object.keys(schema.attributes)),

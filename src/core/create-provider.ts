@@ -61,6 +61,7 @@ import { deleteSavedOrigins } from "./ownership/origin-records.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
+import type { ApprovedChangeLookup } from "./preflight/approved-change.ts";
 import type { ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "./provider-context.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./provider-settings.ts";
@@ -121,6 +122,8 @@ export interface ProviderOptions {
   readonly engine?: ProviderContext["engine"];
   /** Describes the command of an external engine. It is called with each configuration of the provider. */
   readonly describeRun?: (config: Value) => EngineRun;
+  /** Returns the changes that the caller is applying, so that the provider can check a host before its first write (rule P5). */
+  readonly listApprovedChanges?: ApprovedChangeLookup;
   /** Defaults to `available` with the embedded engine, and to `unsupported` otherwise. */
   readonly unmasking?: Unmasking;
 }
@@ -133,6 +136,7 @@ export function createProvider({
   problems = [],
   engine = "embedded",
   describeRun = () => ({}),
+  listApprovedChanges,
   unmasking = engine === "embedded" ? "available" : "unsupported",
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
@@ -154,6 +158,8 @@ export function createProvider({
     peers: new Map(),
     guardedPaths: new Map(),
     writes,
+    listApprovedChanges,
+    hostChecks: new Map(),
     restarts: createRestartTracker(writes.changeCount),
     finalChecks: new Map(),
     restores: new RestoreRecords(),

@@ -28,6 +28,7 @@ export type {
   StepBatchListener,
   StepProgress,
 } from "./provider.ts";
+export type { ApprovedChange, ApprovedChangeLookup } from "./preflight/approved-change.ts";
 export { version } from "./version.ts";
 
 export type { RealNames } from "../resources/framework/fact-query.ts";
@@ -37,7 +38,7 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 
 // Helpers for interpreting provider responses and resource state.
 export { describeForHistory } from "./objects/describe-for-history.ts";
-export { hostChangedError } from "./apply/preflight-check.ts";
+export { hostChangedError, unplannedObjectError } from "./preflight/host-changed-error.ts";
 export { invalidDurationError, readRetryPolicy } from "./apply/retries.ts";
 export { failureResponse } from "./apply/apply-response.ts";
 export { describeFreeze, type Freeze } from "../host/shell/freeze-file.ts";
@@ -64,7 +65,7 @@ export { describeImportIdentity } from "./import/import-resource.ts";
 export type { EngineRun } from "./host-lifecycle/engine-walk.ts";
 export type { StoredGroups } from "./host-lifecycle/stored-groups.ts";
 export { deletesFromHost } from "./objects/object-removal.ts";
-export { privateDataForDelete } from "./stored/planned-private-data.ts";
+export { extractRemovedPrivateData, privateDataForDelete } from "./stored/planned-private-data.ts";
 export { decodePrivate, decodePrivateField, encodePrivateField, lastApplied } from "./stored/private-data.ts";
 export { newerStateError, outdatedStateError, upgradeState } from "./stored/upgrade-state.ts";
 export { stateVersion } from "../resources/index.ts";

@@ -9,7 +9,7 @@ import { HostError, type ReadOnlySession, type SessionPool } from "../host/ssh/i
 import type { FinalCheck } from "../resources/framework/execution-hooks.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import type { GuardedPaths } from "../resources/index.ts";
-import type { Route } from "../values/host-identifiers.ts";
+import type { DeclaredRoute, Route } from "../values/host-identifiers.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { CachedResults } from "./caching/cached-results.ts";
@@ -21,6 +21,8 @@ import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { HostHolds } from "./network/host-holds.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
+import type { ApprovedChangeLookup } from "./preflight/approved-change.ts";
+import type { HostCheckResult } from "./preflight/host-check-result.ts";
 import type { ProviderSettings } from "./provider-settings.ts";
 import type { AnsibleScans } from "./read/ansible-inputs.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
@@ -58,6 +60,10 @@ export interface ProviderContext {
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
   readonly guardedPaths: Map<Route, Map<ReadOnlySession, Promise<GuardedPaths>>>;
   readonly writes: HostWriteGate;
+  /** See `ProviderOptions.listApprovedChanges`. */
+  readonly listApprovedChanges: ApprovedChangeLookup | undefined;
+  /** The preflight checks that the apply has started (rule P5). */
+  readonly hostChecks: Map<DeclaredRoute, Promise<HostCheckResult>>;
   readonly restarts: RestartTracker;
   /** The checks that steps have requested for the end of the apply, by host and script. */
   readonly finalChecks: Map<string, PendingFinalCheck>;

@@ -314,7 +314,7 @@ export interface ApplyRequest {
   readonly mayLoseJournal?: boolean;
   /**
    * Whether the caller has already verified that the host has not changed since the plan (rule P5). If not, the
-   * provider verifies each resource itself, but stops doing so once it has modified the host. Defaults to false.
+   * provider does so. Defaults to false.
    */
   readonly checked?: boolean;
   /** Whether `create_before_destroy` has postponed a deletion. Only the embedded engine sends it (rule C28). */

@@ -2,11 +2,12 @@
 
 import type { ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
-import type { Value } from "../values/value.ts";
+import { isUnknown, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder, toContentPlaceholder } from "./content-placeholder.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
 import { findContradiction } from "./plan-consistency.ts";
+import type { Decision } from "./plan-decision.ts";
 
 /**
  * The prior, planned and current attributes of a resource, which the apply compares to detect changes since the plan.
@@ -43,6 +44,9 @@ export function findChangesSincePlan(
       !valuesEqual(value, prior.get(name)!) &&
       !(isContentPlaceholder(value) && hasSameHash(prior, now)),
   );
+  // An unknown hash matches every content, so it does not show that the apply would write the same file.
+  const hasUnknownContent = planned?.has("sha256") === true && isUnknown(planned.get("sha256")!);
+  if (hasUnknownContent && changed.some(([name]) => name === "sha256")) return changed.map(([name]) => name);
   const isInDesiredState = changed.every(
     ([name, value]) =>
       planned !== undefined &&
@@ -51,6 +55,18 @@ export function findChangesSincePlan(
         canPlaceholderMatchPlan(schema, name, value, planned)),
   );
   return isInDesiredState ? undefined : changed.map(([name]) => name);
+}
+
+/** The result of reading the place of a new object. */
+type ExistingObject = Pick<Decision, "found" | "removing">;
+
+/** Checks whether creating an object would now overwrite or delete something that the plan did not show. */
+export function isUnplannedObject(atPlan: ExistingObject, now: ExistingObject): boolean {
+  const wasDifferent = atPlan.found === "different";
+  // The plan could not list the deletions, because a setting was unknown.
+  if (wasDifferent && atPlan.removing === undefined) return false;
+  if (now.removing && now.removing !== atPlan.removing) return true;
+  return now.found === "different" && !wasDifferent;
 }
 
 /** Checks whether a file's hash is known and unchanged. A placeholder for its content then does not indicate a change. */

@@ -1,7 +1,7 @@
 /**
- * P5: tests a host that changes between plan and apply. A change that is detected before the first write stops the
- * host. After the first write, the apply converges instead. The rule holds both in the embedded engine, which checks
- * all instances of a host at once, and in the provider as OpenTofu calls it.
+ * P5: tests a host that changes between plan and apply. The change stops the host, unless the apply itself may have
+ * caused it. The rule holds both in the embedded engine, which checks all instances of a host at once, and in a provider
+ * that has no plan file.
  */
 import {
   chmodSync,
@@ -185,16 +185,31 @@ describe("in the provider", () => {
     ).toEqual([]);
   });
 
-  test("P5: converges from the current state after the first write to the host", async () => {
+  test("P5: stops the host after a write to another file", async () => {
     const a = await create("a", { content: "one" });
     const by = newProcess();
     const write = () => writeFileSync(join(root, "a"), "by hand");
     await createDriver(by, "conn3x_file").apply(undefined, settings("b", { content: "new" }));
+    expect(await applyLater(a, settings("a", { content: "two" }), write, { by })).toEqual([
+      expect.stringContaining("No further changes will be made to this host."),
+    ]);
+    expect(content("a")).toBe("by hand");
+  });
+
+  test.each([
+    ["a command", "conn3x_command", () => ({ run: "true", ssh: settings("a", {}).ssh! })],
+    ["a step for the same file", "conn3x_permissions", () => settings("a", { mode: "0640" })],
+  ])("P5: converges from the current state after %s", async (_, type, getSettings) => {
+    const a = await create("a", { content: "one", mode: "0600" });
+    const by = newProcess();
+    const { diagnostics } = await createDriver(by, type).apply(undefined, getSettings());
+    expect(diagnostics).toEqual([]);
+    const write = () => writeFileSync(join(root, "a"), "by hand");
     expect(await applyLater(a, settings("a", { content: "two" }), write, { by })).toEqual([]);
     expect(content("a")).toBe("two");
   });
 
-  test("P5: overwrites an object that appeared after the plan, because external engines store nothing to compare it with", async () => {
+  test("P5: adopts an object that appeared after the plan if the plan is not available", async () => {
     const wanted = settings("new", { content: "ours" });
     expect(await applyLater(undefined, wanted, () => writeFileSync(join(root, "new"), "theirs"))).toEqual([]);
     expect(content("new")).toBe("ours");
@@ -300,6 +315,40 @@ ${more}`;
     expect(readdirSync(path("d")).sort()).toEqual(["late", "shown"]);
     expect((await embedded.apply(purging)).failed).toEqual([]);
     expect(readdirSync(path("d"))).toEqual([]);
+  });
+
+  test("P5: stops the host if a file appeared in the directory of a new purged tree", async () => {
+    mkdirSync(path("source"));
+    mkdirSync(path("site"));
+    writeFileSync(path("source/index"), "");
+    const tree = `step "site" {\ntree {\npath = "${path("site")}"\nsource = "${path("source")}"\npurge = true\n}\n}`;
+    const { failed } = await embedded.apply(tree, { between: () => writeFileSync(path("site/late"), "") });
+    expect(failed).toMatchObject([{ address: 'conn3x_tree.web__site["h1"]', reason: changedSince }]);
+    expect(readdirSync(path("site"))).toEqual(["late"]);
+    expect((await embedded.apply(tree)).failed).toEqual([]);
+  });
+
+  test.each([
+    ["a replacement", `path = "ROOT/old"`, ""],
+    ["a newly enabled step", `path = "ROOT/new"`, "when = false"],
+  ])("P5: stops the host if a file appeared in place of %s", async (_, before, condition) => {
+    const step = (setting: string, more: string) =>
+      `step "a" {\n${more}\nfile {\n${setting.replace("ROOT", embedded.host.root)}\ncontent = "ours"\n}\n}`;
+    await embedded.apply(step(before, condition));
+    const { failed } = await embedded.apply(step(`path = "ROOT/new"`, ""), {
+      between: () => writeFileSync(path("new"), "theirs"),
+    });
+    expect(failed).toMatchObject([{ reason: changedSince }]);
+    expect(readFileSync(path("new"), "utf8")).toBe("theirs");
+  });
+
+  test("P5: stops the host if a file has changed whose new content is unknown", async () => {
+    await embedded.apply(circuit("one"));
+    const { failed } = await embedded.apply(circuit("${timestamp()}"), {
+      between: () => writeFileSync(path("b"), "by hand"),
+    });
+    expect(failed).toMatchObject([{ address: 'conn3x_file.web__b["h1"]', reason: changedSince }]);
+    expect(readFileSync(path("b"), "utf8")).toBe("by hand");
   });
 
   test("P5: continues if an object is already up to date or was created by an earlier step", async () => {

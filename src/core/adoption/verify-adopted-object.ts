@@ -9,7 +9,7 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import { hasAdoptedOwner, isSharedSecret } from "../../resources/framework/text/secret-form.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { hostChangedError } from "../apply/preflight-check.ts";
+import { hostChangedError } from "../preflight/host-changed-error.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { isOnHost } from "../read/step-facts.ts";

@@ -12,6 +12,7 @@ import { protectChange } from "../guards/protect-change.ts";
 import { deferStart } from "../handlers/deferred-start.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
+import { assertUnchangedSincePlan } from "../preflight/preflight-check.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { removeReturnedEdits, saveForLaterEdits } from "../restore/index.ts";
@@ -22,7 +23,6 @@ import { converge } from "./converge.ts";
 import { asCreate, type DecodedStep, decodeStep } from "./decoded-step.ts";
 import { createListener, executeSteps, type StepStrategy } from "./execute-steps.ts";
 import { hasMoved, needsRecreation } from "./moved-instance.ts";
-import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
 import { startStep } from "./started-step.ts";
 

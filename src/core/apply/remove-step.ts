@@ -39,7 +39,7 @@ import { asReleased, decodePrivate, type PrivateData } from "../stored/private-d
 import { hasSecretForm } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
-import { assertUnchangedSincePlan } from "./preflight-check.ts";
+import { assertUnchangedSincePlan } from "../preflight/preflight-check.ts";
 import type { Removal } from "./remove-object.ts";
 
 /**

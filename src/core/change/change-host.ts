@@ -6,6 +6,7 @@ import { stepPath } from "../../values/step-name.ts";
 import { expireCopies } from "../copies/expire-copies.ts";
 import { mayHaveMigrated, recordMigrations, withdrawMigration } from "../migrations/record-migrations.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
+import { recordAppliedChange } from "../preflight/applied-changes.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { HostChange } from "./host-change.ts";
 
@@ -27,6 +28,7 @@ export async function changeHost<T>(
   const host = getRoute(session);
   const refusal = context.writes.begin(host);
   if (refusal !== undefined) throw new InstanceFailure(refusal);
+  for (const { request } of changes) recordAppliedChange(context, session, request);
   const plain = getHousekeepingWriter(session);
   const withEvidence =
     <Request extends readonly unknown[], Response>(send: (...request: Request) => Response) =>

@@ -37,7 +37,13 @@ export function describeExistingObject(
   if (found.state === "unreadable") return {};
   if (found.state === "absent") return { existedBefore: false };
   const existence = getExistence(kind, found.facts, object);
-  if (existence !== true) return { existedBefore: existence === "empty" };
+  const hashDisplaced = () =>
+    kind.occupies.displaces && hashNames(kind.occupies.displaces(toReadRequest(kind, object, found.facts)));
+  if (existence !== true) {
+    // A new object can displace entries too, such as those in the directory of a tree that has none of its files yet.
+    const removing = isWhollyKnown(config) && hashDisplaced();
+    return { existedBefore: existence === "empty", ...(removing && { removing }) };
+  }
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
   const known = withoutUnknowns(object);
@@ -45,8 +51,7 @@ export function describeExistingObject(
   const desired = preserveIgnoredSettings(kind, known, found.facts, ignored);
   const operations = buildApplyOperations(kind, { object: desired, found });
   if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };
-  const removing =
-    kind.occupies.displaces && hashNames(kind.occupies.displaces(toReadRequest(kind, object, found.facts)));
+  const removing = hashDisplaced();
   return {
     existedBefore: true,
     found: "different",

@@ -1,8 +1,10 @@
 /** @module Records the instances that a run has seen on one host. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Transition } from "../../model/transition.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import type { MachineKey } from "../../values/host-identifiers.ts";
 import type { Value } from "../../values/value.ts";
 import type { HostDeliveries } from "../later-edits/host-deliveries.ts";
 import { HostOwners, type RecordedInstance } from "../ownership/host-owners.ts";
@@ -16,6 +18,14 @@ interface StepObject {
 
 /** A stored step, with its last applied object. */
 export type RefreshedStep = Pick<RecordedInstance, "kind" | "planned">;
+
+/** The changes that the apply has begun on a host. See `applied-changes.ts`. */
+interface AppliedChanges {
+  readonly machine: Promise<MachineKey | undefined>;
+  readonly transitions: Transition[];
+  /** Whether a change can have had effects that no claim names, as a package, a command or a handler can. */
+  isUnlimited: boolean;
+}
 
 /** The instances of one host. Recording is cheap, because most hosts of a large plan have no change that needs them. */
 export class HostRecord {
@@ -43,6 +53,7 @@ export class HostRecord {
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */
   wasRefreshed = false;
   deliveries: HostDeliveries | undefined;
+  applied: AppliedChanges | undefined;
   #owners: HostOwners | undefined;
 
   /** Returns the model of the recorded instances, which is only built on demand. */

@@ -30,6 +30,7 @@ import { lacksInheritedValue } from "../objects/object-peers.ts";
 import { decideStoredRemoval } from "../objects/object-removal.ts";
 import { planInheritedDirectories } from "../ownership/created-directories.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
+import { withPlanFinding } from "../preflight/plan-finding.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
@@ -106,10 +107,11 @@ export async function buildPlanResponse(
   const isUnrestorable = notifiesRestore && listRestoringHandlers(planned)!.length === 0;
   if (isUnrestorable && !isUpToDate(checkResult)) besides.push(unrestorableNote);
   const fileDiffs = getVisibleFileDiffs(kind, request, planned, [removalResult, checkResult]);
-  const ownPrivate =
+  const decidedPrivate =
     decision.action === "delete" && isBeforeAction(request.prior)
       ? planBeforeActionDeletion(context, request)
       : withCover(kind, plannedPrivate(context, kind, request, outcome, checkResult), decision);
+  const ownPrivate = await withPlanFinding(context, kind, request, checkResult, decidedPrivate);
   const deletesData = applyDeletesData(kind, request.config, outcome, checkResult);
   const isIsolatedChange = decision.action !== "none" && isIsolated(context, kind, { ...request, planned });
   const isRestored =

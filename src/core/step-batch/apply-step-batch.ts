@@ -5,10 +5,10 @@
 
 import type { DecodedStep } from "../apply/decoded-step.ts";
 import { createListener, executeSteps, type StepStrategy } from "../apply/execute-steps.ts";
-import { assertUnchangedSincePlan } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { fitsPipeline } from "../operations/pipeline-operations.ts";
+import { assertUnchangedSincePlan } from "../preflight/preflight-check.ts";
 import type { ApplyRequest, ApplyResponse, StepBatchListener } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { type BatchOutcomes, createBatchQueue } from "./batch-queue.ts";

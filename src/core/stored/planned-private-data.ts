@@ -7,7 +7,8 @@
 
 import { ownObject } from "../../model/created-keys.ts";
 import { uniqueKeys } from "../../model/key.ts";
-import { isStringArray } from "../../values/json/json-tree.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import { isJsonObject, isStringArray } from "../../values/json/json-tree.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
   createdObject,
@@ -19,6 +20,14 @@ import {
   type PrivateData,
   privateToJson,
 } from "./private-data.ts";
+
+/** The object that the plan has found in place of a new one. See `plan-finding.ts`. */
+export type PlanFinding = Pick<Decision, "found" | "removing"> & {
+  /** The `MachineId.id` of the machine that was read. */
+  readonly machine?: string;
+  /** Whether the planned object lacks values of the configuration, because they are unknown or write-only. */
+  readonly needsConfig?: true;
+};
 
 /** Private data that the plan passes to the apply, for decisions that are not visible in the planned values. */
 export interface PlannedPrivateData {
@@ -41,6 +50,7 @@ export interface PlannedPrivateData {
   readonly isHeld?: boolean;
   /** Whether a handler is replaced only because of its triggers. See `unchanged-triggers.ts`. */
   readonly isTriggered?: boolean;
+  readonly finding?: PlanFinding | undefined;
 }
 
 /**
@@ -52,7 +62,7 @@ export function encodePlanned(
   data: PrivateData,
   planned: PlannedPrivateData,
 ): Uint8Array {
-  const { creating, begun, replaced, shown, successor, cover, isHeld, isTriggered } = planned;
+  const { creating, begun, replaced, shown, successor, cover, isHeld, isTriggered, finding } = planned;
   return encodePrivateField({
     ...privateToJson(schema, data),
     ...(creating !== undefined && { creating }),
@@ -63,6 +73,7 @@ export function encodePlanned(
     ...(cover !== undefined && { cover }),
     ...(isHeld && { held: true }),
     ...(isTriggered && { triggered: true }),
+    ...(finding !== undefined && { finding }),
   });
 }
 
@@ -82,7 +93,7 @@ export const updatePlanned = (
 
 /** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
 export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
-  const { creating, begun, replaced, shown, successor, cover, held, triggered } =
+  const { creating, begun, replaced, shown, successor, cover, held, triggered, finding } =
     decodePrivateField(bytes) ?? {};
   return {
     ...(typeof creating === "string" && { creating }),
@@ -93,6 +104,7 @@ export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
     ...(typeof cover === "string" && { cover }),
     ...(held === true && { isHeld: true }),
     ...(triggered === true && { isTriggered: true }),
+    ...(isJsonObject(finding) && { finding: finding as PlanFinding }),
   };
 }
 

@@ -3,9 +3,15 @@
  * planning, it is left alone, because the plan no longer describes what the apply would do.
  */
 
-import { hostChangedError, type Provider, type ReadResponse } from "../../core/index.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
+import {
+  hostChangedError,
+  type Provider,
+  type ReadResponse,
+  unplannedObjectError,
+} from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { findChangesSincePlan, isUnplannedObject } from "../../revision/changes-since-plan.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -36,14 +42,25 @@ export async function runPreflightCheck(
   const window = createHostLimiter();
   const failures = await Promise.all(
     changing.map((instance) =>
-      window.run(instance.subject.host, async () =>
-        instance.existing === undefined
-          ? checkForUnplannedObject(instance, provider)
-          : checkStoredObject(instance, provider),
-      ),
+      window.run(instance.subject.host, async () => {
+        const results = await Promise.all([
+          instance.existing && checkStoredObject(instance, provider),
+          hasNewObject(instance) ? checkForUnplannedObject(instance, provider) : undefined,
+        ]);
+        return results.find((failure) => failure !== undefined);
+      }),
     ),
   );
   return failures.filter((failure) => failure !== undefined);
+}
+
+/** Checks whether an instance is new, is enabled, or is replaced by an object with another ID. */
+function hasNewObject({ existing, decision, planned }: PlannedInstance): boolean {
+  if (existing === undefined) return true;
+  if (isNull(planned)) return false;
+  const stored = getFields(existing.object)!;
+  if (wasSkipped(stored)) return true;
+  return decision.action === "replace" && !valuesEqual(stored.get("id")!, getFields(planned)!.get("id")!);
 }
 
 /**
@@ -93,16 +110,9 @@ async function checkForUnplannedObject(
 ): Promise<PreflightFailure | undefined> {
   const { type, decision, planned, config } = instance;
   if (!isWhollyKnown(config) || decision.cover !== undefined) return undefined;
-  const existedAtPlan = decision.found === "different";
-  if (existedAtPlan && decision.removing === undefined) return undefined;
-  const { found, removing } = await provider.findExistingObject({ type: type.name, config, planned });
-  if (found !== "different" || (existedAtPlan && removing === decision.removing)) return undefined;
-  return { instance, diagnostics: [unplannedObjectError(instance)] };
+  if (decision.found === "different" && decision.removing === undefined) return undefined;
+  const now = await provider.findExistingObject({ type: type.name, config, planned });
+  if (!isUnplannedObject(decision, now)) return undefined;
+  const outcome = decision.isIsolated ? "isolated" : "untouched";
+  return { instance, diagnostics: [unplannedObjectError(displayName(instance.subject), outcome)] };
 }
-
-const unplannedObjectError = ({ subject, decision }: PlannedInstance): Diagnostic =>
-  errorDiagnostic(
-    "host-changed-since-plan",
-    "Host has changed since the plan",
-    `${displayName(subject)} would overwrite an object that appeared or changed on the host after the plan was created. ${decision.isIsolated ? "This step was not applied" : "No changes were made to this host"}. Create a new plan to review the difference.`,
-  );

@@ -1,7 +1,7 @@
 /** Tests how the final plan of an instance is compared with a saved plan. */
 import { expect, test, vi } from "vitest";
 import { withLocalFileChecks } from "../../../provider/adapters/local-file-changes.ts";
-import { readSavedChanges } from "../../../provider/adapters/saved-plan-changes.ts";
+import { readSavedPlan } from "../../../provider/adapters/saved-plan-changes.ts";
 import type { PlanRequest, Provider } from "../../../src/core/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { normalizeSettings } from "../../../src/sdk/testing/engine-simulator.ts";
@@ -23,9 +23,12 @@ const file = (settings: PlainObject): Value =>
 async function planAgain(config: PlainObject, computed: PlainObject): Promise<readonly string[]> {
   const saved = [22, 23].map((port) => ({
     planned: file({ sha256: `hash${port}`, mode: "0644", ssh: { address: new Unknown(), port } }),
+    prior: nullValue(type),
     isReplacement: false,
+    private: new Uint8Array(),
+    provider: "",
   }));
-  vi.mocked(readSavedChanges).mockResolvedValue(() => saved);
+  vi.mocked(readSavedPlan).mockResolvedValue({ types: ["conn3x_file"], listChanges: () => saved });
   const settings = { ssh: { address: "a", port: 22 }, ...config };
   const planned = file({ sha256: "hash22", mode: "0644", ...settings, ...computed });
   const provider = {

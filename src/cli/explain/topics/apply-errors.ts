@@ -22,7 +22,7 @@ export const applying: ExplanationTopic = {
       example: shell("conn3x plan -limit=web1"),
       notes: [
         "Changes that are made by earlier steps of the same run do not cause this error. After the first change to a host, each step works from the host's current state rather than its state at plan time.",
-        "When you run OpenTofu or Terraform directly, the provider receives one resource instance at a time and cannot check the whole host in advance. It stops comparing instances with the plan once it has made its first change to the host. The provider also does not detect objects that were created on the host after the plan.",
+        "With OpenTofu or Terraform, the provider needs an unencrypted plan file to check the whole host in advance. Without one, it checks each update or removal in its turn, and does not detect objects that were created on the host after the plan.",
       ],
     },
     {

@@ -3,6 +3,7 @@
  * connections open between commands, and lets Conn3x see why the provider planned each change.
  */
 
+import { createApprovedChangeLookup } from "../../../../provider/adapters/approved-change-lookup.ts";
 import { withBootWait } from "../../../../provider/adapters/boot-wait.ts";
 import { createSettingsCheck } from "../../../../provider/adapters/embedded-only-settings.ts";
 import {
@@ -49,6 +50,8 @@ export interface AttachedProvider {
    * values were unknown at plan time. Otherwise the finished plan has already been checked.
    */
   checkConflictsDuringApply(): void;
+  /** Sets the plan file with which hosts are compared (rule P5), also if the engine plans again for a batch or after a failure. */
+  setApprovedPlan(planFile: string): void;
   /**
    * Runs `work` while the provider knows that the engine is applying a plan. The provider then detects machines that
    * the apply has rebuilt, and local files that were modified since the plan.
@@ -114,6 +117,8 @@ export async function attachProvider(
   const plannedChanges = createPlannedChanges();
   let applyView: PartialView | undefined;
   let appliedPlanFile: string | undefined;
+  let approvedPlanFile: string | undefined;
+  const listApprovedChanges = createApprovedChangeLookup(() => approvedPlanFile);
   const applying: Provider[] = [];
   const open = (): Provider => {
     const created = createProvider({
@@ -121,6 +126,7 @@ export async function attachProvider(
       plannedChanges,
       engine: "attached",
       describeRun: () => ({ getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes") }),
+      listApprovedChanges,
     });
     const isApplying = () => appliedPlanFile !== undefined;
     const waiting = withBootWait(
@@ -177,6 +183,9 @@ export async function attachProvider(
       },
       checkConflictsDuringApply() {
         if (log.hasUnknown()) applyView ??= new PartialView();
+      },
+      setApprovedPlan(planFile) {
+        approvedPlanFile = planFile;
       },
       async whileApplying(planFile, work) {
         appliedPlanFile = planFile;

@@ -32,6 +32,7 @@ export function createSinglePassRun(
   loaded: LoadedConfiguration,
   resume?: (attempt: FailedAttempt) => Promise<ApplyOutcome>,
 ): RunAwaitingApply {
+  session.attached.setApprovedPlan(file);
   return {
     plan,
     diagnostics: plan.diagnostics,
