@@ -27,6 +27,7 @@ import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
 import { createNewMaintenanceCheck } from "./adapters/new-maintenance-check.ts";
 import { withPlanCheck } from "./adapters/plan-check.ts";
 import { withPlanReview } from "./adapters/plan-review.ts";
+import { withReplacementPrefetch } from "./adapters/replacement-prefetch.ts";
 import { createRolloutCheck } from "./adapters/rollout-check.ts";
 import { withRunWarnings } from "./adapters/run-warnings.ts";
 import { withSideEffectWarnings } from "./adapters/side-effect-warnings.ts";
@@ -64,6 +65,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   // This compares the finished response with the saved plan.
   withLocalFileChecks,
   (provider) => withBootWait(provider, isApplyingFile),
+  withReplacementPrefetch,
   // This only affects `configure`, so its position does not matter.
   withEmbeddedRunCheck,
 ];

@@ -90,7 +90,7 @@ export interface ProviderContext {
   readonly localTrees: LocalTreeScans;
   /** The Ansible projects of the current plan or apply. They outlast a step, because a playbook may write into its project. */
   readonly ansibleScans: AnsibleScans;
-  /** The directories that hold prefetched content on the hosts, by instance address (rule X14). */
+  /** The directories that hold prefetched content on the hosts, by host and object (rule X14). */
   readonly prefetches: Map<string, { readonly directory: string; readonly host: Route; readonly id: string }>;
 }
 

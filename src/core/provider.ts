@@ -199,6 +199,8 @@ export interface PlanRequest {
   readonly joinsRun?: boolean;
   /** The name of a `sequential` step. Only compiled files report it. */
   readonly sequence?: string;
+  /** The step's `retries` block. Only compiled files report it. */
+  readonly retries?: RetryPolicy | undefined;
 }
 
 /** An error that only the review of the whole plan can confirm. It is not saved with the plan. */
@@ -323,6 +325,8 @@ export interface ApplyRequest {
   readonly finalRuns?: readonly PlannedFinalRun[];
   /** Whether a deletion belongs to a replacement that creates the same object again. */
   readonly isRecreated?: boolean;
+  /** Fetches the content of the replacement before a deletion, and returns the error if that fails (rule X14). */
+  readonly prefetchReplacement?: () => Promise<Diagnostic | undefined>;
   /** Whether a deletion revokes no access although the plan has not decided that, because its replacement grants the same. */
   readonly keepsAccess?: boolean;
   /** The stored instance that a handler replaces, unless the user has requested that. Only the embedded engine sends it. */

@@ -2,8 +2,12 @@
 
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toDesired } from "../../resources/framework/hook-requests.ts";
+import { kinds } from "../../resources/index.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import { listPathRoles } from "../../values/schema/attribute-flags.ts";
+import { attributeEntries, type BlockSchema } from "../../values/schema/schema.ts";
+import type { Value } from "../../values/value.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { performOperations } from "../operations/perform-operations.ts";
@@ -17,6 +21,19 @@ import { createPrefetchDirectory, listPrefetchDirectories, removePrefetched } fr
 
 const advice =
   "The old object was not deleted. If the new content only becomes available during the apply, set create_before_destroy = true in the lifecycle block of the step.";
+
+/** Checks whether the steps of a resource type can fetch their content in advance. */
+export function canPrefetch(type: string): boolean {
+  const kind = kinds.get(type);
+  return kind?.role === "step" && kind.execution?.prefetch !== undefined;
+}
+
+/** Returns the known paths that a step reads on its host. An earlier step that writes one of them is prefetched too. */
+export const listReadPaths = (schema: BlockSchema, planned: Value): readonly string[] =>
+  attributeEntries(schema)
+    .filter(([, attribute]) => listPathRoles(attribute).some(({ role }) => role === "read"))
+    .map(([name]) => getFields(planned)?.get(name)?.data)
+    .filter((path) => typeof path === "string");
 
 /** Implements `Provider.prefetch`. */
 export async function prefetchContent(

@@ -13,7 +13,9 @@ import directoryLibrary from "./prefetch-directory.sh";
 
 const functions = lines([sweepFunction, raw(directoryLibrary)]);
 
-const getKey = ({ request }: HostChange): string => request.instance?.address ?? "";
+const getId = ({ request }: HostChange): string => String(getFields(request.planned)!.get("id")!.data);
+
+const getKey = (work: HostChange): string => `${getRoute(work.session)} ${work.request.type} ${getId(work)}`;
 
 /** Creates the step's directory and returns its path. The host removes it at the latest when the run has ended. */
 export async function createPrefetchDirectory(work: HostChange): Promise<string> {
@@ -23,8 +25,7 @@ export async function createPrefetchDirectory(work: HostChange): Promise<string>
   );
   const [response] = await performOperations(getHousekeepingWriter(work.session), [create], { done: 0 });
   const directory = response!.stdout.toString();
-  const id = String(getFields(work.request.planned)!.get("id")!.data);
-  work.context.prefetches.set(getKey(work), { directory, id, host: getRoute(work.session) });
+  work.context.prefetches.set(getKey(work), { directory, id: getId(work), host: getRoute(work.session) });
   return directory;
 }
 

@@ -29,6 +29,7 @@ import { decideStoredRemoval, declaresGrants } from "../objects/object-removal.t
 import { applyDiagnostic } from "../operations/partial-failure.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
 import { handOverKeptKeys } from "../ownership/origin-records.ts";
+import { assertUnchangedSincePlan } from "../preflight/preflight-check.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
 import { discardOrphanedFiles } from "../restore/index.ts";
@@ -39,7 +40,6 @@ import { asReleased, decodePrivate, type PrivateData } from "../stored/private-d
 import { hasSecretForm } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
-import { assertUnchangedSincePlan } from "../preflight/preflight-check.ts";
 import type { Removal } from "./remove-object.ts";
 
 /**
@@ -141,6 +141,8 @@ async function removeObject(
     // A different machine has nothing that this instance created.
     const hasNewAddress = mayBeClone(getSshBlock(request.prior), request.login, data.readAt);
     if (isAnotherMachine(data.machine, machine, hasNewAddress)) return onOtherMachine;
+    const unfetched = await request.prefetchReplacement?.();
+    if (unfetched !== undefined) return failureResponse(request, unfetched);
     const removal: Removal = {
       context: concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate),
       request: { ...request, prior: restored.object },

@@ -1,11 +1,10 @@
 /** @module Fetches the content of replacements on their hosts before anything is deleted (rule X14). */
 
 import { setTimeout as delay } from "node:timers/promises";
+import { listReadPaths } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
-import { listPathRoles } from "../../values/schema/attribute-flags.ts";
-import { attributeEntries } from "../../values/schema/schema.ts";
 import { listEarlierResources } from "../evaluate/hosts/circuit-sequences.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createHostLimiter } from "../plan/host-limiter.ts";
@@ -60,10 +59,7 @@ function findSuppliers(
   earlier: readonly string[],
   onHost: readonly PlannedInstance[],
 ): readonly PlannedInstance[] {
-  const paths = attributeEntries(type.schema)
-    .filter(([, attribute]) => listPathRoles(attribute).some(({ role }) => role === "read"))
-    .map(([name]) => getFields(planned)?.get(name)?.data)
-    .filter((path) => typeof path === "string");
+  const paths = listReadPaths(type.schema, planned);
   return onHost.filter(
     (one) =>
       paths.some((path) => path === getFields(one.planned)?.get("id")?.data) &&

@@ -13,6 +13,7 @@ import {
 import { withLocalFileChecks } from "../../../../provider/adapters/local-file-changes.ts";
 import { withPlanCheck } from "../../../../provider/adapters/plan-check.ts";
 import { withConflictChecks } from "../../../../provider/adapters/plan-review.ts";
+import { withReplacementPrefetch } from "../../../../provider/adapters/replacement-prefetch.ts";
 import { reattachVariable } from "../../../../provider/server/handshake.ts";
 import { createLog } from "../../../../provider/server/log.ts";
 import { serve } from "../../../../provider/server/serve.ts";
@@ -134,7 +135,7 @@ export async function attachProvider(
       isApplying,
       () => log.approved.createsOtherResources,
     );
-    const checked = withLocalFileChecks(waiting, () => appliedPlanFile);
+    const checked = withLocalFileChecks(withReplacementPrefetch(waiting), () => appliedPlanFile);
     if (appliedPlanFile !== undefined) applying.push(created);
     const provider = withConflictChecks(checked, () => applyView);
     return imports === undefined ? provider : withImportLogins(provider, imports);
