@@ -15,9 +15,9 @@ import type { PlanCheck } from "./plan-check.ts";
 interface PlannedCircuit {
   readonly configured: Set<string>;
   readonly changing: Set<string>;
-  /** The changing hosts that are still configured. The removal of a host is like a destroy, so it does not count. */
+  readonly stored: Set<string>;
+  /** The changing hosts that are both stored and configured. A new host is not in service, and a removal is like a destroy. */
   readonly counted: Set<string>;
-  isStored?: true;
 }
 
 export function createRolloutCheck(config: Value): PlanCheck {
@@ -33,13 +33,15 @@ export function createRolloutCheck(config: Value): PlanCheck {
     const circuit = circuits.getOrInsertComputed(name, () => ({
       configured: new Set(),
       changing: new Set(),
+      stored: new Set(),
       counted: new Set(),
     }));
-    if (!isNull(prior)) circuit.isStored = true;
+    if (!isNull(prior)) circuit.stored.add(host);
     if (!isNull(planned)) circuit.configured.add(host);
     if (changesHost) circuit.changing.add(host);
-    if (circuit.configured.has(host) && circuit.changing.has(host)) circuit.counted.add(host);
-    if (!circuit.isStored || circuit.counted.size <= size) return;
+    const isInService = circuit.stored.has(host) && circuit.configured.has(host);
+    if (isInService && circuit.changing.has(host)) circuit.counted.add(host);
+    if (circuit.counted.size <= size) return;
     return errorDiagnostic(
       "rollout-requires-conn3x",
       "Plan would ignore a rollout",

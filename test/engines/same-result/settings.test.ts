@@ -89,6 +89,14 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, engine)
     expect(fleet.readAll("m")).toEqual(["", "", ""]);
   });
 
+  test("does not count new hosts towards the first batch of a plain plan", async () => {
+    const fleet = openFleet(engine, open(engine, {}), "plain");
+    const text = (version: string) => circuit("web", "rollout { batch = 1 }", file("a", version));
+    await fleet.apply(text("1").replace(', h2 = "h2", h3 = "h3"', ""));
+    await fleet.apply(text("2"));
+    expect(fleet.readAll("a")).toEqual(["2", "2", "2"]);
+  });
+
   test("lets -var override terraform.tfvars under -engine", async () => {
     const fleet = openFleet(engine, open(engine, { "terraform.tfvars": 'v = "file"\nn = [1]' }), "driven");
     const variables = 'variable "v" {}\nvariable "n" { type = set(number) }\n';
