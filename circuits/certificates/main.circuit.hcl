@@ -103,7 +103,7 @@ circuit "certificates" {
   step "reload" {
     description = "reloads the unit if it is running"
 
-    for_each = toset(flatten([for certificate in var.certificates : certificate.reload]))
+    for_each = toset(flatten(values(var.certificates)[*].reload))
     command {
       run         = "! systemctl is-active --quiet \"$UNIT\" || systemctl reload-or-restart \"$UNIT\""
       environment = { UNIT = each.key }
