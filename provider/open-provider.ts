@@ -21,6 +21,7 @@ import {
   findAppliedPlanFile,
   isApplyingFile,
 } from "./adapters/engine-command.ts";
+import { withExcludedHosts } from "./adapters/excluded-hosts.ts";
 import { withFinalRunPlans } from "./adapters/final-run-plans.ts";
 import { withGroupCheck } from "./adapters/group-check.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
@@ -66,6 +67,8 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   withLocalFileChecks,
   (provider) => withBootWait(provider, isApplyingFile),
   withReplacementPrefetch,
+  // The changes that this postpones must reach none of the adapters above.
+  withExcludedHosts,
   // This only affects `configure`, so its position does not matter.
   withEmbeddedRunCheck,
 ];

@@ -59,7 +59,8 @@ export function withPlanCheck(
   };
 }
 
-function mayChangeHost({ type, prior }: PlanRequest, { decision, planned }: PlanResponse): boolean {
+/** Checks whether the apply of a planned change may change the host, as opposed to only the state. */
+export function mayChangeHost({ type, prior }: PlanRequest, { decision, planned }: PlanResponse): boolean {
   if (decision.action === "none" || isLiveReadType(type) || isUpToDate(decision)) return false;
   if ([prior, planned].every((object) => isNull(object) || isSkipped(object))) return false;
   // A handler has no `on_remove`, because it leaves no object to delete.

@@ -4,7 +4,7 @@
  */
 
 import { isConnectionFailure, type Provider, unavailableHostError } from "../../src/core/index.ts";
-import { getDeclaredRoute, getSshBlock } from "../../src/host/login/index.ts";
+import { formatEndpoint, getDeclaredRoute, getSshBlock } from "../../src/host/login/index.ts";
 import type { DeclaredRoute } from "../../src/values/host-identifiers.ts";
 import { isNull } from "../../src/values/value.ts";
 import { isApplyingFile } from "./engine-command.ts";
@@ -43,7 +43,7 @@ export function withUnavailableHostCheck(provider: Provider): Provider {
       return unavailableHostError(
         firstHost,
         state,
-        'To change only the other hosts, run "conn3x apply -engine=tofu" or "conn3x apply -engine=terraform".',
+        `To change only the other hosts, add "${formatEndpoint(firstHost.split(" ")[0]!)}" to exclude_hosts in the provider "conn3x" block, or run "conn3x apply -engine=tofu" or "conn3x apply -engine=terraform".`,
       );
     };
   });

@@ -32,6 +32,7 @@ import {
   findUnavailableResults,
   type ResultReferences,
   withResultChecks,
+  withUsedResults,
 } from "./check/unavailable-results.ts";
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import {
@@ -232,7 +233,9 @@ function linkObjects(
   const withSecretChecks = createSkippedSecretChecks(results, objects);
   const addChecks = <T extends Pick<CompiledMembers, "resources">>(owner: T): T => ({
     ...owner,
-    resources: owner.resources.map((one) => withResultChecks(withSecretChecks(one), results, kinds)),
+    resources: owner.resources
+      .map((one) => withResultChecks(withSecretChecks(one), results, kinds))
+      .map((one) => withUsedResults(one, results, kinds)),
   });
 
   const circuits = lowered.circuits.map(({ circuit }) => {
@@ -264,7 +267,7 @@ function compileSettings(
   { options, report }: CompileContext,
 ): DirectorySettings {
   const { isModule = false } = options;
-  const providerSettings = buildProviderSettings(circuits, objects, options);
+  const providerSettings = buildProviderSettings(circuits, objects, declarations.providers, options);
   const providers = withProviderSettings(declarations.providers, providerSettings, report);
   const procedures = listProcedures(declarations.procedures, isModule, report);
   const backend = selectBackend(declarations.backends, report);

@@ -273,6 +273,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly runOn?: Expression | undefined;
   /** Set if {@link runOn} is looked up among the hosts of all circuits, instead of only the circuit's own hosts. */
   readonly mayLeaveCircuit?: true;
+  /** The computed attributes that expressions read, or `*` if one of them uses the whole object. Absent if there are none. */
+  readonly usedResults?: readonly string[];
   readonly retries?: RetrySettings | undefined;
   /**
    * The `ignore_errors` expression, which decides whether later steps run after this step fails. The default is false.

@@ -46,6 +46,7 @@ import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { type EngineRun, EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { createLateHostCheck } from "./host-lifecycle/late-hosts.ts";
+import { withPostponedChanges } from "./host-lifecycle/postponed-changes.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { RequestTracker } from "./host-lifecycle/request-tracker.ts";
 import { StoredGroups } from "./host-lifecycle/stored-groups.ts";
@@ -228,7 +229,7 @@ export function createProvider({
     context.walk.otherPlans?.track(activity.track(request)) ?? request;
   const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone, activity);
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
-  return {
+  return withPostponedChanges({
     ephemeral,
     storedGroups,
     schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
@@ -258,7 +259,11 @@ export function createProvider({
       storedGroups.configure(config);
       context.localTrees.clear();
       context.ansibleScans.clear();
-      return [...checkProviderEnvironment(process.env), ...checkCopyLimits(config)];
+      return [
+        ...checkProviderEnvironment(process.env),
+        ...checkCopyLimits(config),
+        ...context.configured.now.excludedHosts.diagnostics,
+      ];
     },
     validateResourceConfig(type, config) {
       const kind = getKind(type);
@@ -391,5 +396,5 @@ export function createProvider({
     async close() {
       await Promise.all([sessions.close(), ephemeral.closeAll()]);
     },
-  };
+  });
 }

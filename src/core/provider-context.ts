@@ -5,11 +5,17 @@ import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../diagnostics/internal-error.ts";
 import type { LoginSettingsProblem } from "../host/login/index.ts";
 import { getRoute, hasUnknownSecret } from "../host/login/index.ts";
-import { HostError, type ReadOnlySession, type SessionPool } from "../host/ssh/index.ts";
+import {
+  createOfflineSessionPool,
+  HostError,
+  type ReadOnlySession,
+  type SessionPool,
+} from "../host/ssh/index.ts";
 import type { FinalCheck } from "../resources/framework/execution-hooks.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import type { GuardedPaths } from "../resources/index.ts";
 import type { DeclaredRoute, Route } from "../values/host-identifiers.ts";
+import { once } from "../values/memoize.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { CachedResults } from "./caching/cached-results.ts";
@@ -136,12 +142,17 @@ export function findRoute(context: ProviderContext, block: Value | undefined): R
   return session && getRoute(session);
 }
 
+const getExcludedSessions = once(() => createOfflineSessionPool("exclude_hosts lists this host"));
+
 function resolveSession(
   { configured, sessions }: ProviderContext,
   block: Value | undefined,
 ): ReadOnlySession {
   const login = resolveConfiguredLogin(configured.now, block);
-  if (!("problem" in login)) return sessions.session(login);
+  if (!("problem" in login)) {
+    const pool = configured.now.excludedHosts.hasLogin(block) ? getExcludedSessions() : sessions;
+    return pool.session(login);
+  }
   const { circuitLogins, onMissingSecret } = configured.now;
   if (onMissingSecret !== undefined && hasUnknownSecret(circuitLogins, block))
     throw new InstanceFailure(onMissingSecret());

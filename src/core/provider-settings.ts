@@ -4,9 +4,11 @@ import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import {
   createForgottenHostCheck,
   createListedHostCheck,
+  type ExcludedHosts,
   type ForgottenHostCheck,
   indexLoginFiles,
   type LoginFiles,
+  readExcludedHosts,
 } from "../host/login/index.ts";
 import type { CopyLimits } from "../host/shell/copies/copy-request.ts";
 import type { ReadOnlySession } from "../host/ssh/index.ts";
@@ -16,6 +18,7 @@ import type { Value } from "../values/value.ts";
 import { readCopyLimits } from "./copies/copy-settings.ts";
 import { indexCredentials, type ProviderCredentials } from "./credentials/provider-credentials.ts";
 import type { ProviderSshSettings } from "./hosts/resolve-ssh-settings.ts";
+import { isAmong } from "./objects/work-identity.ts";
 
 /** The settings from the provider's configuration, and a cache of the sessions that use them. */
 export interface ProviderSettings extends ProviderSshSettings {
@@ -25,6 +28,7 @@ export interface ProviderSettings extends ProviderSshSettings {
   readonly onMissingSecret?: (() => Diagnostic) | undefined;
   /** The addresses in `forget_hosts` and `CONN3X_FORGET_HOSTS`, each optionally followed by a colon and a port. */
   readonly goneHosts: readonly string[];
+  readonly excludedHosts: ExcludedHosts;
   readonly isHostForgotten: ForgottenHostCheck;
   readonly isHostListed: ReturnType<typeof createListedHostCheck>;
   /** The names of the declared `before` actions, in the form `CIRCUIT/BLOCK/ACTION`. */
@@ -63,6 +67,7 @@ export function readProviderSettings(
     credentials: indexCredentials(fields?.get("credentials"), fields?.get("circuit_credentials")),
     loginFiles: indexLoginFiles(fields?.get("circuit_files")),
     goneHosts,
+    excludedHosts: readExcludedHosts(config),
     isHostForgotten: createForgottenHostCheck(fields?.get("circuit_hosts"), fields?.get("circuit_forgets")),
     isHostListed: createListedHostCheck(fields?.get("circuit_hosts")),
     maintenanceActions: new Set(listStrings(fields?.get("maintenance_actions"))),
@@ -79,6 +84,10 @@ export const listRunOncePaths = (config: Value | undefined): readonly string[] =
   ["circuit_run_once", "circuit_run_first"].flatMap((name) =>
     listStrings(config && getFields(config)?.get(name)),
   );
+
+/** Checks whether an object belongs to a `run_once` step or module. */
+export const isRunOnceStep = (config: Value | undefined, object: Value): boolean =>
+  isAmong(listRunOncePaths(config), object);
 
 /** Returns the known strings of a list setting. */
 export function listStrings(setting: Value | undefined): readonly string[] {

@@ -201,6 +201,10 @@ export interface PlanRequest {
   readonly sequence?: string;
   /** The step's `retries` block. Only compiled files report it. */
   readonly retries?: RetryPolicy | undefined;
+  /** The name of the host on whose behalf an instance with `run_on` acts. Only compiled files report it. */
+  readonly servedHost?: string;
+  /** The computed attributes that the configuration reads, or `*` for all of them. Only compiled files report them. */
+  readonly usedResults?: readonly string[];
 }
 
 /** An error that only the review of the whole plan can confirm. It is not saved with the plan. */

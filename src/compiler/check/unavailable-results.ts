@@ -98,6 +98,21 @@ export function withResultChecks(
     : { ...step, lifecycle: build.body([...(lifecycle?.items ?? []), ...checks]) };
 }
 
+/** The computed attributes that are not results from a host. */
+const bookkeepingAttributes: ReadonlySet<string> = new Set(["id", "revision", "skipped", "applied"]);
+
+/** Records which results of a step are used, so that the provider does not postpone the step without them (rule P10). */
+export function withUsedResults(step: Resource, references: ResultReferences, kinds: KindRegistry): Resource {
+  const { address, type, body, origin } = step;
+  if (origin === undefined || type === "conn3x_facts") return step;
+  const { attributes = {} } = kinds.get(type)?.schema ?? {};
+  const isResult = (name: string): boolean =>
+    attributes[name]?.computed === true && !bookkeepingAttributes.has(name) && !findAttribute(body, name);
+  const used = new Set(references.get(address)?.map(({ name }) => name));
+  const usedResults = used.has(wholeObject) ? [wholeObject] : [...used].filter(isResult).sort();
+  return usedResults.length === 0 ? step : { ...step, origin: { ...origin, usedResults } };
+}
+
 function checkResult(
   { name, nameRange: range }: AttributeAccess,
   { type, mode, address, origin, body }: Resource,

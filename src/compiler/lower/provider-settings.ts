@@ -6,7 +6,7 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { allCircuitsKey } from "../../host/login/index.ts";
+import { allCircuitsKey, excludeHostsName } from "../../host/login/index.ts";
 import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { findGrantFormat } from "../../resources/framework/sensitive-paths.ts";
 import type { DeclaredObjects } from "../check/references.ts";
@@ -27,6 +27,7 @@ import { buildAt } from "./syntax-builder.ts";
 export function buildProviderSettings(
   circuits: readonly CircuitCompileResult[],
   declared: DeclaredObjects,
+  providers: readonly Block[],
   { kinds, isModule = false }: { readonly kinds: KindRegistry; readonly isModule?: boolean },
 ): readonly Attribute[] {
   const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);
@@ -50,6 +51,7 @@ export function buildProviderSettings(
     (forgetting.length > 0 ||
       hostChanges.length > 0 ||
       (awaiting !== undefined && circuits.some(({ current }) => !current.awaitsHosts)) ||
+      providers.some(({ body }) => findAttribute(body, excludeHostsName)) ||
       hasRevocableAccess(declared, kinds) ||
       circuits.some(({ circuit }) => !circuit.isCalled && circuit.sequence.length === 0));
   const groups = [...new Map(circuits.flatMap(({ current }) => current.groups ?? []))].map(([key, map]) =>

@@ -44,6 +44,13 @@ function refreshObject(context: ProviderContext, request: ReadRequest): Promise<
   if (!request.isEnding) context.walk.recordRefresh();
   if (isOnForgottenHost(context, request.current))
     return Promise.resolve({ state: request.current, private: request.private, diagnostics: [] });
+  if (context.configured.now.excludedHosts.hasLogin(request.login ?? getSshBlock(request.current)))
+    return Promise.resolve({
+      state: request.current,
+      private: request.private,
+      diagnostics: [],
+      unread: true,
+    });
   const reading =
     request.login === undefined ? readWithStoredLogin(context, request) : readResource(context, request);
   return reading.then((response) => (response.unread ? explainUnread(context, request, response) : response));

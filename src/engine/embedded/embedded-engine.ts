@@ -275,10 +275,9 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
   const { project, connections, selection, events, parallelism = defaultParallelism } = request;
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
   const { provider, sessions, signal, forceSignal, unmasking = "available" } = connections;
-  const readsHosts = refresh && saved === undefined;
   const options: RunOptions = {
-    ...(readsHosts
-      ? await skipUnreachableHosts(project, selection, connections)
+    ...(saved === undefined
+      ? await skipUnreachableHosts(project, selection, connections, refresh)
       : { ...normalizeSelection(selection), skipped: [] }),
     configuration: project.configuration,
     variables: project.variables,

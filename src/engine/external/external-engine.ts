@@ -66,7 +66,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
     async startRun(request) {
       if (request.keepsGoing) return createFailedRun([keepGoingError]);
       const { project, connections, selection, refresh } = request;
-      const names = refresh ? await skipUnreachableHosts(project, selection, connections) : selection;
+      const names = await skipUnreachableHosts(project, selection, connections, refresh);
       const { startExternalRun } = await import("./run/external-run.ts");
       return startExternalRun(buildRunOptions(program, request, names));
     },

@@ -13,7 +13,7 @@ import {
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
-import { hasUnknownSecret } from "../../host/login/index.ts";
+import { hasUnknownSecret, readExcludedHosts } from "../../host/login/index.ts";
 import type { SessionPool } from "../../host/ssh/index.ts";
 import { inModule } from "../../values/address.ts";
 import { isEntries } from "../../values/compact-entries.ts";
@@ -126,16 +126,20 @@ function listCircuitHosts(
   readonly partlyUnknown: readonly CircuitAndHostName[];
   /** The first `ssh` block of each host whose login secrets are unknown. */
   readonly withoutSecrets: readonly Value[];
+  /** The names of the hosts in the provider's `exclude_hosts`. */
+  readonly excluded: ReadonlySet<string>;
   readonly inventory: Inventory;
   readonly diagnostics: readonly Diagnostic[];
 } {
   const { configuration } = loaded;
   let configured: ProviderSshSettings = { sshDefaults: undefined, circuitLogins: undefined };
+  let excludedHosts = readExcludedHosts(undefined);
   const capturingProvider: Provider = {
     ...provider,
     configure: (config) => {
       const settings = isEntries(config.data) ? config.data : undefined;
       configured = { sshDefaults: settings?.get("ssh"), circuitLogins: settings?.get("circuit_logins") };
+      excludedHosts = readExcludedHosts(config);
       return provider.configure(config);
     },
   };
@@ -153,6 +157,7 @@ function listCircuitHosts(
       withoutLogin: [],
       partlyUnknown: [],
       withoutSecrets: [],
+      excluded: new Set(),
       inventory: new Inventory(new Map()),
       diagnostics: problems.all,
     };
@@ -161,12 +166,18 @@ function listCircuitHosts(
   const found = new Map<string, HostWithSshSettings>();
   const unknown = new Map<string, CircuitAndHostName>();
   const withoutSecrets = new Map<string, Value>();
+  const excluded = new Set<string>();
   for (const { address, key, subject } of walkInstances(loaded, problems)) {
     const { circuit, host } = subject;
     if (!selection.includes(address, subject)) continue;
     if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
     const isNeeded = needsLogin?.({ circuit, host }, getInventory(loaded)) ?? true;
     const ssh = isNeeded ? logins.forInstance(address, key) : undefined;
+    if (
+      excludedHosts.hasName(host) ||
+      (excludedHosts.hasLogin(ssh) && !isDelegated(loaded.resources.get(address)!))
+    )
+      excluded.add(host);
     const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
     if (login !== undefined && !("problem" in login)) {
       const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
@@ -180,6 +191,7 @@ function listCircuitHosts(
     withoutLogin: [...unknown].flatMap(([endpoint, one]) => (found.has(endpoint) ? [] : [one])),
     partlyUnknown: [...unknown.values()],
     withoutSecrets: [...withoutSecrets.values()],
+    excluded,
     inventory: getInventory(loaded),
     diagnostics: problems.all,
   };
@@ -357,13 +369,15 @@ type SshAddressAndPort = Pick<Login, "address" | "port">;
 const endpointKey = ({ address, port }: SshAddressAndPort): string => `${address}:${port}`;
 
 /**
- * Returns the unreachable hosts to skip. A host is tested only if every selected `circuit` block that lists it sets
- * `on_unreachable = "skip"`. Configuration errors are ignored here, because planning reports them later.
+ * Returns the excluded and the unreachable hosts to skip. A host is tested only if every selected `circuit` block that
+ * lists it sets `on_unreachable = "skip"`. Configuration errors are ignored here, because planning reports them later.
+ *
+ * @param sessions the pool for the tests, or undefined if no host must be tested
  */
 export async function findSkippedHosts(
   options: HostListOptions,
   names: RunFilterOptions,
-  sessions: SessionPool,
+  sessions: SessionPool | undefined,
 ): Promise<readonly string[]> {
   const window = createHostLimiter();
   const unread = loadHostSource(options, true);
@@ -372,15 +386,17 @@ export async function findSkippedHosts(
     ? unread
     : { ...unread, loaded: await readHostData(unread.loaded, options.provider, new DiagnosticCollector()) };
   await openLoginSecrets(source);
-  const byName = Map.groupBy(listCircuitHosts(source, names).hosts, ({ host }) => host);
+  const { hosts, excluded } = listCircuitHosts(source, names);
+  if (sessions === undefined) return [...excluded];
+  const byName = Map.groupBy(hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {
-    if (!entries.every(({ isOptional }) => isOptional)) return [];
+    if (excluded.has(host) || !entries.every(({ isOptional }) => isOptional)) return [];
     const unreachable = await window.run(host, () =>
       Promise.all(entries.map(({ login }) => isUnreachable(sessions.session(login)))),
     );
     return unreachable.includes(false) ? [] : [host];
   });
-  return (await Promise.all(skipped)).flat();
+  return [...excluded, ...(await Promise.all(skipped)).flat()];
 }
 
 /** Moves steps that are delegated with `run_on` to the end, because their SSH settings belong to a different host. */

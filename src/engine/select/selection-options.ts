@@ -27,8 +27,8 @@ export interface RunFilterOptions {
   /** Patterns that select hosts and groups, such as `web*`, `!db1` or `&canary`. */
   readonly limit?: readonly string[];
   /**
-   * The unreachable hosts to exclude because of `on_unreachable = "skip"`. It is set by `skipUnreachableHosts`, not by
-   * a command-line flag.
+   * The hosts to exclude because of `exclude_hosts` or `on_unreachable = "skip"`. It is set by `skipUnreachableHosts`,
+   * not by a command-line flag.
    */
   readonly skipped?: readonly string[];
   /** The hosts to exclude because they have caused errors. The engine sets it for `-keep-going`. */

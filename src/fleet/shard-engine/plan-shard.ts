@@ -95,9 +95,12 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   if (zones !== undefined && !problems.failed)
     problems.reportAll(checkZones(loaded, options.hosts, zones, circuits));
   if (problems.failed) return finish({});
-  const { skipped = [] } = refresh
-    ? await skipUnreachableHosts({ ...project, shard: imports }, selection, connections)
-    : {};
+  const { skipped = [] } = await skipUnreachableHosts(
+    { ...project, shard: imports },
+    selection,
+    connections,
+    refresh,
+  );
   const planning = toPlanStateOptions(options, { skipped, failed });
   if (isDriftCheck) {
     const { plan, diagnostics } = await detectDrift({

@@ -87,6 +87,7 @@ export {
   type ForgottenHostCheck,
   moduleForgetsMarker,
 } from "./forgotten-hosts.ts";
+export { type ExcludedHosts, excludeHostsName, readExcludedHosts } from "./excluded-hosts.ts";
 export { needsTrust, relaxesHostKeyCheck } from "./remote-settings.ts";
 export { unavailableSetting } from "./unavailable-setting.ts";
 export { isImageLogin } from "./is-image-login.ts";

@@ -350,6 +350,11 @@ export const providerBlock: BlockSchema = {
       description:
         "The addresses of hosts that no longer exist, each optionally followed by `:PORT`. If Conn3x cannot connect to such a host, destroying an instance only removes it from the state. The environment variable `CONN3X_FORGET_HOSTS` adds a comma-separated list of addresses.",
     }),
+    exclude_hosts: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The hosts that plans and applies skip without connecting to them. Their changes stay pending. An entry is the name of a host, or an address that is optionally followed by `:PORT`. Use the address for a host of a hand-written resource, of a circuit in a child module, or from the attribute of a resource.",
+    }),
     keep_copies: bool({
       optional: true,
       description:
@@ -398,7 +403,7 @@ export const providerBlock: BlockSchema = {
     circuit_hosts: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       description:
-        'The addresses of the current hosts of each circuit, by name. Values that depend on a resource are null. Conn3x generates this map if a step grants access or a circuit sets `on_host_removed = "forget"`, so that it can recognise a removed host.',
+        'The addresses of the current hosts of each circuit, by name. Values that depend on a resource are null. Conn3x generates this map for `exclude_hosts`, and to recognise a removed host if a step grants access or a circuit sets `on_host_removed = "forget"`.',
     }),
     circuit_forgets: ofType(listOf(stringType), {
       optional: true,

@@ -32,6 +32,7 @@ export type {
   UploadListener,
   UploadProgress,
 } from "./session.ts";
+export { createOfflineSessionPool } from "./offline-session-pool.ts";
 export { createSessionPool, type SessionPoolOptions, sharePoolOptions } from "./session-pool.ts";
 export type {
   HostResponseLogEvent,

@@ -134,7 +134,7 @@ export function buildHostResourceSchema(
         internal: { from: "place" },
         hostEffect: false,
         description:
-          "The step's `retries`, `ignore_errors` and `sequential`. It is write-only. Conn3x sets it when it compiles a circuit.",
+          "The step's `retries`, `ignore_errors` and `sequential`, and the information that `exclude_hosts` needs. It is write-only. Conn3x sets it when it compiles a circuit.",
       }),
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({

@@ -66,7 +66,9 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, engine)
     await apply(text("1"));
     shutDown();
     const refusal = "Plan has changes for a host that cannot be reached";
-    expect(await apply(text("2"), 1)).toContain(refusal);
+    const output = await apply(text("2"), 1);
+    expect(output).toContain(refusal);
+    expect(output).toMatch(/add "127\.0\.0\.1:\d+" to exclude_hosts/);
     expect((await conn3x("plan", "-out=saved")).stderr).toContain(refusal);
     expect((await conn3x("destroy", "-auto-approve")).stderr).toContain(refusal);
     expect(readAll("a")).toEqual(["1", "1", ""]);

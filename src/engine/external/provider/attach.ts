@@ -23,8 +23,9 @@ import {
   PartialView,
   type Provider,
   providerSchema,
+  withoutPostponement,
 } from "../../../core/index.ts";
-import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
+import { createOfflineSessionPool, type SessionPool } from "../../../host/ssh/index.ts";
 import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
 import { type ImportSshLookupInput, withImportLogins } from "../state/import-ssh-settings.ts";
 import type { RefreshSshResolverFactory } from "../state/instance-ssh-settings.ts";
@@ -156,7 +157,7 @@ export async function attachProvider(
               log.watch(transfers.wrap(withPrefetch(wrapProvider(open(), stored)))),
               await checkEmbeddedLock(process.env),
             )
-          : createProvider({ sessions: createOfflineSessionPool() }),
+          : createListingProvider(),
       socketPath: socket.path,
       schemaVariant: "minimal",
       log: createLog(process.env, (line) => process.stderr.write(line)),
@@ -214,14 +215,15 @@ export async function attachProvider(
   }
 }
 
-const createOfflineSessionPool = (): SessionPool =>
-  createSessionPool({
-    transport: {
-      connect: async ({ host }) => {
-        throw new HostError("unreachable", host, "this command does not connect to hosts");
-      },
-    },
-  });
+/** Creates a provider that only lists the instances. Its plan has no refresh, which a postponed change would require. */
+function createListingProvider(): Provider {
+  const provider = createProvider({ sessions: createOfflineSessionPool() });
+  return {
+    ...provider,
+    planResource: (request) =>
+      provider.planResource({ ...request, priorPrivate: withoutPostponement(request.priorPrivate) }),
+  };
+}
 
 /**
  * Merges the Conn3x provider into the user's `TF_REATTACH_PROVIDERS`, so that other attached providers keep working.
