@@ -192,7 +192,7 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       expect(await apply(other)).toBe("");
     });
 
-    test("removes and disables the nginx module", async () => {
+    test.runIf(runner.engine)("removes and disables the nginx module", async () => {
       const { host, project, apply, plan } = await start("");
       const nginx = (more = "") =>
         `module "nginx" {\nsource = "conn3x//nginx"\nsites = { shop = { proxy = "http://127.0.0.1:8080" } }\n${more}\n}\n`;
@@ -212,7 +212,7 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       else expect(await apply(call("when = false") + service)).toBe("main");
     });
 
-    test("accepts a host that leaves only the circuit of the handler", async () => {
+    test.runIf(runner.engine)("accepts a host that leaves only the circuit of the handler", async () => {
       const { host, project, apply, plan } = await start(site + handler);
       await spare.hosts[0].must(
         `cat >/etc/systemd/system/gateway.service <<'END'\n${unit}END\nsystemctl daemon-reload`,
