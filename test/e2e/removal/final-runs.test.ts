@@ -127,7 +127,8 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       expect(await apply(other, 1)).toBe("");
       await apply(other, 1);
       await host.must("rm /srv/invalid");
-      expect(await apply(other + call())).toBe("key main site");
+      // Only the embedded engine still has the handler, and knows that the service runs with the restored files.
+      expect(await apply(other + call())).toBe(runner.engine ? "key main site" : "");
       await expectFinished();
     });
 

@@ -15,6 +15,7 @@ import { revokesInPlace } from "../../../revision/decide-removal.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { getRevocation } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../values/nested-values.ts";
+import { isNull } from "../../../values/value.ts";
 import { listKindDetails } from "./row-diff-lines.ts";
 import { toRedactedObject } from "./step-title.ts";
 
@@ -57,12 +58,14 @@ export function classifyRisk(change: PlannedChange): Risk | undefined {
 }
 
 function classifyRun(change: PlannedChange): Risk | undefined {
-  const { type, after } = change;
+  const { type, before, after } = change;
   if (isReboot(type)) return "reboot";
   if (leavesHostUnchanged(type) || getActionPhase(change) !== undefined) return undefined;
   const kind = kinds.get(type);
   if (kind?.role !== "action" || kind.restarts === undefined) return "command";
-  return kind.restarts({ settings: toDisplayed(kind, toRedactedObject(after)) }).isRestart
+  // A deleted handler has its final run with the stored settings.
+  const handler = isNull(after) ? before : after;
+  return kind.restarts({ settings: toDisplayed(kind, toRedactedObject(handler)) }).isRestart
     ? "restart"
     : undefined;
 }
