@@ -45,7 +45,7 @@ interface RpcHandler<Request extends DescMessage, Response extends DescMessage, 
 }
 
 /** An RPC with its codecs and its implementation. */
-interface Rpc<Request extends DescMessage, Response extends DescMessage, Kind extends MethodKind>
+export interface Rpc<Request extends DescMessage, Response extends DescMessage, Kind extends MethodKind>
   extends GrpcMethod<Request, Response>,
     RpcHandler<Request, Response, Kind> {
   readonly streamsResponse: boolean;
