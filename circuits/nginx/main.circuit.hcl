@@ -1,4 +1,12 @@
 circuit "nginx" {
+  locals {
+    # The release of a new machine is unknown in the plan and would hide the file, so it is only used if it matters.
+    rejects_handshakes = nonsensitive(strcontains(local.config, local.reject_handshake)) ? coalesce(
+      var.reject_handshakes,
+      !contains(["bullseye", "focal", "jammy"], host.facts.os.codename),
+    ) : true
+  }
+
   step "supported" {
     assert {
       condition = true
@@ -31,7 +39,7 @@ circuit "nginx" {
   step "config" {
     file {
       path          = "/etc/nginx/nginx.conf"
-      content       = contains(["bullseye", "focal", "jammy"], host.facts.os.codename) ? replace(local.config, local.reject_handshake, "") : local.config
+      content       = local.rejects_handshakes ? local.config : replace(local.config, local.reject_handshake, "")
       owner         = "root"
       default_mode  = "0644"
       private_group = "root"

@@ -122,6 +122,12 @@ variable "ipv6" {
   nullable    = false
 }
 
+variable "reject_handshakes" {
+  description = "Whether nginx rejects the TLS handshake for a name that no site has, which requires nginx 1.19.4 or later. By default, this is enabled except on Debian 11 and Ubuntu before 24.04."
+  type        = bool
+  default     = null
+}
+
 variable "http_directives" {
   description = "Additional directives for the http block, such as upstreams and rate limits."
   type        = list(string)

@@ -31,6 +31,10 @@ locals {
 
   # These match the same names as the patterns above.
   weak_algorithms = { KexAlgorithms = "-sha1$|^diffie-hellman-group14-", MACs = "sha1|^umac-64" }
+  timeouts        = ["LoginGraceTime", "ClientAliveInterval"]
+
+  # Only these keywords depend on the host, so the plan for a new machine shows all others.
+  adaptable = setsubtract(concat(keys(local.weak_algorithms), local.timeouts), keys(var.settings))
 }
 
 circuit "sshd" {
@@ -45,7 +49,7 @@ circuit "sshd" {
         join(",", [for name in split(",", local.policy[lower(keyword)]) : name if !can(regex(weak, name))]),
         local.policy[lower(keyword)],
       ) if contains(keys(local.policy), lower(keyword)) },
-      { for keyword in ["LoginGraceTime", "ClientAliveInterval"] : keyword => local.policy[lower(keyword)]
+      { for keyword in local.timeouts : keyword => local.policy[lower(keyword)]
       if try(local.policy[lower(keyword)] > 0 && local.policy[lower(keyword)] < local.settings[keyword], false) },
     )
   }
@@ -91,7 +95,7 @@ circuit "sshd" {
   step "hardening" {
     sshd {
       name     = "hardening"
-      settings = merge(local.effective, { for keyword, value in local.stricter : keyword => value if !contains(keys(var.settings), keyword) })
+      settings = merge(local.effective, { for keyword in local.adaptable : keyword => lookup(local.stricter, keyword, local.effective[keyword]) })
     }
   }
 

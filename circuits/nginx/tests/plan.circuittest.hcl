@@ -6,6 +6,10 @@ host "debian" {
   mock {}
 }
 
+host "jammy" {
+  mock { system = "ubuntu-22.04" }
+}
+
 host "rocky" {
   mock { system = "rocky-9" }
 }
@@ -41,6 +45,30 @@ run "redirects_to_tls" {
   assert {
     condition     = !strcontains(step.config.content, "[::]")
     error_message = "nginx must not listen on IPv6."
+  }
+}
+
+run "rejects_handshakes_where_nginx_can" {
+  hosts = ["debian", "jammy"]
+  variables {
+    sites = { shop = { names = ["shop.example.org"], root = "/srv/shop", tls = { certificate = "/a.crt", key = "/a.key" } } }
+  }
+  assert {
+    condition     = strcontains(step.config.content, "ssl_reject_handshake on;") == (host.name == "debian")
+    error_message = "Debian 12 has ssl_reject_handshake, and Ubuntu 22.04 does not."
+  }
+}
+
+run "prefers_reject_handshakes_to_the_release" {
+  hosts = ["debian", "jammy"]
+  variables {
+    sites = { shop = { names = ["shop.example.org"], root = "/srv/shop", tls = { certificate = "/a.crt", key = "/a.key" } } }
+
+    reject_handshakes = false
+  }
+  assert {
+    condition     = !strcontains(step.config.content, "ssl_reject_handshake")
+    error_message = "The variable must override the default of the release."
   }
 }
 

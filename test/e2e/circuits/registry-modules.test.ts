@@ -11,6 +11,7 @@ import { findEngines, withTitles } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { enableServerPackages } from "../../support/lab/base-files.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { listHiddenFiles } from "../../support/registry/hidden-files.ts";
 import { buildModuleCalls } from "../../support/registry/module-calls.ts";
 import { readModuleGuideFile } from "../../support/registry/module-guide.ts";
 import { type ProviderRegistry, startProviderRegistry } from "../../support/registry/provider-registry.ts";
@@ -106,10 +107,21 @@ describeLab("modules from a registry", () => {
     test("plans every module for two hosts with known addresses", async () => {
       const [web1, web2] = lab.hosts;
       const calls = await buildModuleCalls(`"${web1.address}"`, `"${web2.address}"`);
-      const { run } = open({ ...Object.fromEntries(published), ...calls });
+      const { workspace, run } = open({ ...Object.fromEntries(published), ...calls });
       await run("init");
+      const { plan, stdout, stderr } = await workspace.plan();
       // The SSH port, which fail2ban queries, shows that the plan has reached the hosts.
-      expect(await run("plan")).toMatch(/stdout += <<-EOT\s+22\s+EOT/);
+      expect(stdout, stderr).toMatch(/stdout += <<-EOT\s+22\s+EOT/);
+      // These contain a generated key, the controller's address or the host's name, which the apply can change.
+      expect(listHiddenFiles(plan)).toEqual([
+        "certificates/authority_copy",
+        "certificates/certificate",
+        // The plan shows the settings of this file, but its format depends on the package manager.
+        "docker/repository",
+        "fail2ban/jails",
+        "mail_relay/settings",
+        "wireguard/peers",
+      ]);
     }, 600_000);
 
     test("builds a load balancer with two web servers, and scales in", async () => {

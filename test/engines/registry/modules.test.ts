@@ -9,6 +9,7 @@ import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { parseFile } from "../../../src/lang/hcl/parse/parse.ts";
 import type { Program } from "../../support/program.ts";
 import { reusedProgram as program } from "../../support/program.ts";
+import { listHiddenFiles } from "../../support/registry/hidden-files.ts";
 import { buildModuleCalls } from "../../support/registry/module-calls.ts";
 import { readModuleGuideFile } from "../../support/registry/module-guide.ts";
 import { findEngines, withTitles } from "../engine.ts";
@@ -79,6 +80,30 @@ output "site" {
 const twoHosts = (first: string, second: string) =>
   `{ a = ${first}, b = { address = ${second}, retries = 2, transport = null, groups = ["web"], vars = { text = "own" } } }`;
 
+const tlsSites =
+  'sites = { shop = { names = ["shop.example.org"], root = "/srv", tls = { certificate = "/a.crt", key = "/a.key" } } }';
+
+/** Calls whose files depend on a fact. All but the first set the variable that replaces the fact. */
+const callsWithFacts = [
+  ["nginx_with_tls", "nginx", tlsSites],
+  ["nginx_set", "nginx", `${tlsSites}\nreject_handshakes = true`],
+  [
+    "container_host_set",
+    "container_host",
+    'containers = { app = { image = "docker.io/a/b:1" } }\nquadlets = true',
+  ],
+  ["mail_relay_set", "mail_relay", 'relay = "smtp.example.org"\nsettings = { myhostname = "a.example.org" }'],
+  ["php_fpm_set", "php_fpm", 'pools = { shop = {} }\nphp_version = "8.4"'],
+]
+  .map(
+    ([name, module, settings]) => `module "${name}" {
+  source = "./modules/${module}"
+  hosts  = { web1 = terraform_data.machine[0].id }
+  ${settings}
+}\n`,
+  )
+  .join("");
+
 /** Lists the functions that are called in a syntax tree, without type constraints such as `map(string)`. */
 function listCalledFunctions(node: unknown): readonly string[] {
   if (typeof node !== "object" || node === null || node instanceof SourceFile) return [];
@@ -144,6 +169,52 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     for (const name of await readyMadeNames())
       expect(plan).toMatch(new RegExp(`# module\\.${name}\\..*"web2`));
     expect(plan).toMatch(/source += "192\.0\.2\.0\/24"/);
+  });
+
+  test("shows the files of new machines, unless their content depends on the machine", async () => {
+    const hosts = "{ web1 = terraform_data.machine[0].id, web2 = terraform_data.machine[1].id }";
+    const { workspace, run } = open({
+      ...published,
+      ...(await buildModuleCalls('"192.0.2.5"', '"192.0.2.6"', hosts)),
+      "main.tf": `resource "terraform_data" "machine" {\ncount = 2\n}\n${callsWithFacts}`,
+    });
+    await run("init");
+    const { plan, stderr } = await workspace.plan();
+    expect(listHiddenFiles(plan), stderr).toEqual([
+      // The hosts generate their keys.
+      "certificates/authority_copy",
+      "certificates/certificate",
+      // These depend on the release.
+      "container_host/container",
+      "docker/repository",
+      // The jails exempt the address from which the controller connects.
+      "fail2ban/jails",
+      // These need a fact unless a variable replaces it.
+      "mail_relay/settings",
+      "nginx_with_tls/config",
+      "php_fpm/pools",
+      // These keep stricter values of the host. The `try` of a published module hides the known keywords of sshd too.
+      "sshd/hardening",
+      "users_baseline/limits",
+      "users_baseline/sudo",
+      // The peers generate their keys.
+      "wireguard/peers",
+    ]);
+  });
+
+  test("shows the keywords of sshd that do not depend on a new machine in a circuit", async () => {
+    const { run, conn3x } = open({
+      "main.tf": 'resource "terraform_data" "machine" {}\n',
+      "main.circuit.hcl": `circuit "web" {
+        hosts = { web1 = terraform_data.machine.id }
+        module "sshd" { source = "conn3x//sshd" }
+      }`,
+    });
+    await conn3x("compile");
+    await run("init");
+    expect(await run("plan")).toMatch(
+      /"MACs" += \(known after apply\)\s+\+ "PasswordAuthentication" += "no"/,
+    );
   });
 
   test("tests the guide's module with a mock provider", async () => {

@@ -43,12 +43,17 @@ const variables = {
  *
  * @param web1 an HCL expression for the address of the first host
  * @param web2 the same for the second host
+ * @param hosts an expression for the `hosts` argument, which uses those addresses by default
  */
-export async function buildModuleCalls(web1: string, web2: string): Promise<Record<string, string>> {
+export async function buildModuleCalls(
+  web1: string,
+  web2: string,
+  hosts = "{ web1 = local.web1, web2 = local.web2 }",
+): Promise<Record<string, string>> {
   const names = await readyMadeNames();
   const override = (name: string) => `module "${name}" {
     source = "./modules/${name}"
-    hosts = { web1 = local.web1, web2 = local.web2 }
+    hosts = ${hosts}
     ${addressArguments[name] ?? ""}
   }\n`;
   return {
