@@ -26,8 +26,7 @@ const unguardedNames = [
   "restored_by",
   "migration_scope",
   "step_address",
-  "sensitive_values",
-  "execution",
+  "compiler_metadata",
 ];
 
 /** Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped. */
