@@ -67,7 +67,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   });
 
   test("does not take the value of -var-file for a saved plan", async () => {
-    const execution = "compiler_metadata = { execution = { ignore_errors = true } }";
+    const execution = "execution = { ignore_errors = true }";
     const workspace = open(engine, {
       "main.tf": `${requirement}resource "conn3x_file" "config" {\n${file}\nssh = ${localHost}\n${execution}\n}\n`,
       "site.tfvars": "",

@@ -26,7 +26,7 @@ it("compiles the WordPress example without the code that its calls do not use", 
     .join("");
   expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
     {
-      "lines": 2343,
+      "lines": 2323,
       "tryCalls": 19,
     }
   `);
@@ -39,7 +39,7 @@ it("compiles the production example without the settings that its hosts do not h
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
-      "rootLines": 711,
+      "rootLines": 707,
       "tryCalls": 61,
     }
   `);
@@ -61,7 +61,7 @@ describe.each(names)("the compiled circuit %s", (name) => {
     const { source, compiled } = await compile();
     // Each step passes on the drift mode, the sensitive values and the migration scope of its caller. Private copies omit them if they are unused.
     const rest = compiled.replace(
-      /^( *)(?:dynamic "drift" \{|# \S+:\d+\nvariable "conn3x_drift" \{|compiler_metadata = \{)\n[\s\S]*?^\1[})]\n\n?|^ *migration_scope += try\(.*\n/gm,
+      /^( *)(?:dynamic "drift" \{|# \S+:\d+\nvariable "conn3x_drift" \{|sensitive_values = (?:try\(|\{))\n[\s\S]*?^\1[})]\n\n?|^ *migration_scope += try\(.*\n/gm,
       "",
     );
     expect(countLines(rest)).toBeLessThanOrEqual(3 * countLines(source) + 60);

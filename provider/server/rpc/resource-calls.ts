@@ -8,21 +8,28 @@ import { type PlainObject, toPlain } from "../../../src/values/plain-data.ts";
 import { writeOnlySettings } from "../../../src/values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../../src/values/value.ts";
-import { extractCompilerMetadata } from "../wire/compiler-metadata.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
+import { extractExecutionSettings } from "../wire/execution-settings.ts";
 import { toWireIdentity } from "../wire/identity.ts";
 import { keepUnknownLogin } from "../wire/keep-unknown-login.ts";
 import { toWireType } from "../wire/schemas.ts";
+import { extractSensitiveValues } from "../wire/sensitive-values.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { encodeUpgradedState } from "../wire/upgraded-state.ts";
 import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
 import { dataSourceType, diagnosticsResponse, resourceType, rpc } from "./rpc.ts";
 
+/** Separates the arguments that only this server reads from the configuration of a resource. */
+function extractArguments(received: Value) {
+  const { config, ...marks } = extractSensitiveValues(received);
+  return { ...marks, ...extractExecutionSettings(config) };
+}
+
 /** Validates a resource's configuration, which may contain unknown values. */
 export const validateResourceConfig = rpc(Provider.method.validateResourceConfig, {
   handle: ({ typeName, config, clientCapabilities }, context) => {
     const type = resourceType(typeName, context);
-    const { config: object, problems: invalid } = extractCompilerMetadata(fromWireValue(config, type));
+    const { config: object, problems: invalid } = extractArguments(fromWireValue(config, type));
     const refused = clientCapabilities?.writeOnlyAttributesAllowed
       ? []
       : rejectWriteOnlySettings(context.provider.schema.resources.get(typeName)!, object);
@@ -103,7 +110,7 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
   handle: async (request, context) => {
     const type = resourceType(request.typeName, context);
     const prior = fromKnownWireValue(request.priorState, type);
-    const { config, problems: _, ...settings } = extractCompilerMetadata(fromWireValue(request.config, type));
+    const { config, problems: _, ...settings } = extractArguments(fromWireValue(request.config, type));
     const plan = await context.provider.planResource({
       type: request.typeName,
       prior,
@@ -130,11 +137,7 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     const type = resourceType(request.typeName, context);
     const prior = fromKnownWireValue(request.priorState, type);
     const planned = fromWireValue(request.plannedState, type);
-    const {
-      config,
-      problems: _,
-      ...settings
-    } = extractCompilerMetadata(fromKnownWireValue(request.config, type));
+    const { config, problems: _, ...settings } = extractArguments(fromKnownWireValue(request.config, type));
     const applied = await context.provider.applyResource({
       type: request.typeName,
       prior,

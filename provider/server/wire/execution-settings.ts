@@ -1,23 +1,27 @@
-/** @module Reads the compiler metadata with which a compiled step reports the settings that are not part of its object, such as `retries`. */
+/** @module Reads the argument with which a compiled step reports the settings that are not part of its object, such as `retries`. */
 import { type ApplyRequest, type PlanRequest, readRetryPolicy } from "../../../src/core/index.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { getFields } from "../../../src/values/nested-values.ts";
-import { isNull, type Value } from "../../../src/values/value.ts";
+import { executionName } from "../../../src/values/schema/attribute-flags.ts";
+import { isNull, nullValue, objectValue, type Value } from "../../../src/values/value.ts";
 
-export type ExecutionSettings = Pick<ApplyRequest, "retries"> &
+type ExecutionSettings = Pick<ApplyRequest, "retries"> &
   Pick<PlanRequest, "ignoresErrors" | "sequence" | "servedHost" | "usedResults">;
 
-/** Returns the reported settings, and the errors in them. */
-export function readExecutionSettings(
-  reported: Value | undefined,
-): ExecutionSettings & { readonly problems: readonly Diagnostic[] } {
-  if (reported === undefined || isNull(reported)) return { problems: [] };
+/** Removes the argument from a configuration, and returns its settings and the errors in them. */
+export function extractExecutionSettings(
+  config: Value,
+): ExecutionSettings & { readonly config: Value; readonly problems: readonly Diagnostic[] } {
+  const fields = getFields(config);
+  const reported = fields?.get(executionName);
+  if (fields === undefined || reported === undefined || isNull(reported)) return { config, problems: [] };
   const settings = getFields(reported) ?? new Map<string, Value>();
   const [ignores, sequence] = [settings.get("ignore_errors"), settings.get("sequence")?.data];
   const key = settings.get("instance")?.data;
   const results = settings.get("used_results")?.data;
   const problems: Diagnostic[] = [];
   return {
+    config: objectValue(new Map(fields).set(executionName, nullValue(reported.type))),
     problems,
     ignoresErrors: ignores !== undefined && !isNull(ignores) && ignores.data !== "false",
     ...(typeof sequence === "string" && { sequence }),

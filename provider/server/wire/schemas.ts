@@ -123,18 +123,6 @@ function encodeNestedType(
   return toBinary(NestedTypeSchema, nested);
 }
 
-/** Encodes an object type as write-only nested attributes, so that a configuration can omit any of them. */
-function encodeParts(type: Type): Uint8Array {
-  const parts = type.kind === "object" ? Object.entries(type.attributes) : [];
-  const attributes = parts.map(([name, one]) => ({
-    name,
-    type: toWireType(one),
-    optional: true,
-    writeOnly: true,
-  }));
-  return toBinary(NestedTypeSchema, create(NestedTypeSchema, { attributes, nesting: Nesting.SINGLE }));
-}
-
 function toWireAttribute(
   name: string,
   attribute: AttributeSchema,
@@ -145,9 +133,7 @@ function toWireAttribute(
   const isOmittedIfNull = variant === "generating" && attribute.optional === true && !writeOnly;
   return {
     name,
-    ...(isServerArgument(name)
-      ? { nestedType: encodeParts(attribute.type) }
-      : { type: toWireType(attribute.type) }),
+    type: toWireType(attribute.type),
     description: variant === "documented" ? attribute.description : "",
     required: attribute.required ?? false,
     optional: attribute.optional ?? false,

@@ -1,24 +1,20 @@
-/** @module Reads the compiler metadata with which a compiled circuit reports its sensitive values, because the protocol does not. */
+/** @module Reads the argument with which a compiled circuit reports its sensitive values, because the protocol does not. */
 import { isEntries } from "../../../src/values/compact-entries.ts";
-import {
-  getFields,
-  isElements,
-  type ResourceAttributesAndBlocks,
-} from "../../../src/values/nested-values.ts";
+import { getFields, isElements } from "../../../src/values/nested-values.ts";
 import { at, type Path } from "../../../src/values/path.ts";
+import { sensitiveValuesName } from "../../../src/values/schema/attribute-flags.ts";
 import {
   collectStrings,
   findRegisteredSecrets,
   registerSensitiveSettings,
 } from "../../../src/values/secrets/secret-registry.ts";
-import { isNull, type Value } from "../../../src/values/value.ts";
+import { isNull, nullValue, objectValue, type Value } from "../../../src/values/value.ts";
 
-/** Registers the reported secrets, and returns their paths in a configuration as the embedded engine does. */
-export function registerSensitiveValues(
-  reported: Value | undefined,
-  fields: ResourceAttributesAndBlocks,
-): { readonly sensitivePaths?: readonly Path[] } {
-  if (reported === undefined || isNull(reported)) return {};
+/** Removes the argument from a configuration, registers its secrets, and returns their paths as the embedded engine does. */
+export function extractSensitiveValues(config: Value): { config: Value; sensitivePaths?: readonly Path[] } {
+  const fields = getFields(config);
+  const reported = fields?.get(sensitiveValuesName);
+  if (fields === undefined || reported === undefined || isNull(reported)) return { config };
   const sensitivePaths = [...(getFields(reported) ?? [])].flatMap(([name, { data: parts }]) => {
     const setting = fields.get(name);
     if (setting === undefined || !isElements(parts) || parts.length === 0) return [];
@@ -26,7 +22,10 @@ export function registerSensitiveValues(
     registerSensitiveSettings(secrets);
     return narrowPath(at(name), setting, secrets);
   });
-  return { sensitivePaths };
+  return {
+    config: objectValue(new Map(fields).set(sensitiveValuesName, nullValue(reported.type))),
+    sensitivePaths,
+  };
 }
 
 /** A collection is reported if any element is sensitive, so its other elements only count if none has a known secret. */

@@ -20,8 +20,8 @@ import { rewriteCircuitHosts } from "../per-host/circuit-hosts-references.ts";
 import { rewriteCircuitSteps } from "../per-host/circuit-steps-references.ts";
 import { barrierType, buildBarrierInput, getBarrierName } from "../removal-barrier.ts";
 import { getSourceType } from "../source/configuration-files.ts";
-import { buildCompilerMetadata } from "./compiler-metadata.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
+import { buildExecutionSettings } from "./execution-settings.ts";
 import { hoistLoops } from "./hoist-loops.ts";
 import { buildOrderCheck } from "./order-check.ts";
 import { relocateBlock } from "./relocate-block.ts";
@@ -33,6 +33,7 @@ import {
   valueBlock,
   withLabels,
 } from "./resource-block.ts";
+import { buildSensitiveValues } from "./sensitive-values.ts";
 import { shareLogins } from "./share-logins.ts";
 
 /** A block that the compiler generates. */
@@ -130,13 +131,16 @@ function buildMemberBlocks(circuit: Circuit, configuration: Configuration): read
   const added = new Map(
     configuration.resources.map((one) => [
       one.address,
-      one.origin?.circuit === circuit.name ? buildCompilerMetadata(one, mayBeSensitive) : undefined,
+      one.origin?.circuit === circuit.name
+        ? [buildExecutionSettings(one), buildSensitiveValues(one, mayBeSensitive)]
+        : [],
     ]),
   );
   const byAddress = new Map(
     resources.map((one) => {
-      const metadata = added.get(one.address);
-      return [one.address, metadata ? { ...one, body: withAttribute(one.body, metadata) } : one];
+      const items = added.get(one.address)?.filter((item) => item !== undefined) ?? [];
+      const body = items.reduce((own, item) => withAttribute(own, item), one.body);
+      return [one.address, items.length > 0 ? { ...one, body } : one];
     }),
   );
   const { facts, sequence } = circuit;

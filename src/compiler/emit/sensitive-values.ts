@@ -1,5 +1,5 @@
 /**
- * @module Builds the compiler metadata for the sensitive parts of a step's settings, which the engines do not report:
+ * @module Passes the sensitive parts of a step's settings to the provider, which OpenTofu and Terraform do not do:
  *
  *     sensitive_values = {
  *       content = [for value in [var.pw] : nonsensitive(jsonencode(value)) if issensitive(jsonencode(value))]
@@ -9,11 +9,12 @@
  * why each value is encoded first. `nonsensitive` keeps the engine from recording the argument as sensitive in the state.
  */
 import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { sensitiveValuesName } from "../../values/schema/attribute-flags.ts";
 import { findKind } from "../check/find-resource.ts";
 import type { SensitivityTest } from "../check/may-be-sensitive.ts";
 import { collectBodyExpressions } from "../lower/expressions.ts";
-import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
-import type { Resource } from "../model.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
+import { isGuardedStep, type Resource } from "../model.ts";
 
 /** The settings that the compiler derives from other steps, and that no output can repeat. */
 const derivedSettings = [
@@ -37,14 +38,15 @@ const transparentFunctions = [
   "trimspace",
 ];
 
-/** Builds the value for a step or handler. Returns undefined if none of its settings can be sensitive. */
+/** Builds the argument for a step or handler. Returns undefined if none of its settings can be sensitive. */
 export function buildSensitiveValues(
   resource: Resource,
   mayBeSensitive: SensitivityTest,
-  build: SyntaxNodeBuilder,
-): Expression | undefined {
-  const { address, body, forEach } = resource;
+): Attribute | undefined {
+  const { address, body, forEach, range } = resource;
   const kind = findKind(address);
+  // With the start of the step's own range, the argument would receive the step's comments.
+  const build = buildAt({ ...range, start: range.end });
   const parts = new Map<string, readonly Expression[]>();
   for (const item of body.items) {
     const name = item.kind === "attribute" ? item.name : (item.labels[0]?.value ?? item.type);
@@ -65,7 +67,12 @@ export function buildSensitiveValues(
       condition: build.call("issensitive", encoded),
     });
   if (parts.size === 0) return undefined;
-  return build.object(Object.fromEntries([...parts].map(([name, values]) => [name, select(values)])));
+  const value = build.object(Object.fromEntries([...parts].map(([name, values]) => [name, select(values)])));
+  // The settings of a skipped step may be invalid. Otherwise, the setting itself reports the error.
+  return build.attribute(
+    sensitiveValuesName,
+    isGuardedStep(resource) ? build.call("try", value, build.nullValue()) : value,
+  );
 }
 
 /** The content of a `dynamic` block refers to its iterator, so only its collection can be repeated. */

@@ -26,7 +26,8 @@ const unguardedNames = [
   "restored_by",
   "migration_scope",
   "step_address",
-  "compiler_metadata",
+  "sensitive_values",
+  "execution",
 ];
 
 /** Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped. */

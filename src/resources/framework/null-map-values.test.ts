@@ -1,6 +1,6 @@
 /** HCL lets a map of strings contain null, as in `{ PORT = var.port }`. A kind must reject such an entry or leave it out. */
 import { expect, test } from "vitest";
-import { retiredArguments } from "../../values/schema/attribute-flags.ts";
+import { isServerArgument } from "../../values/schema/attribute-flags.ts";
 import { isConfigurable, showValues } from "../../values/schema/schema.ts";
 import { documentedKinds } from "../index.ts";
 
@@ -14,9 +14,7 @@ const values = ["1", "/b", "1G"];
 
 const maps = documentedKinds().flatMap(({ name: kind, schema }) =>
   Object.entries(schema.attributes)
-    .filter(
-      ([name, one]) => one.type.kind === "map" && isConfigurable(one) && !retiredArguments.includes(name),
-    )
+    .filter(([name, one]) => one.type.kind === "map" && isConfigurable(one) && !isServerArgument(name))
     .map(([name, { check }]) => [`${kind}.${name}`, check] as const),
 );
 

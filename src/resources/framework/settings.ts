@@ -3,7 +3,7 @@
  * common `state` and `on_remove` settings.
  */
 import { sshBlock } from "../../host/login/index.ts";
-import { compilerMetadataName } from "../../values/schema/attribute-flags.ts";
+import { executionName, sensitiveValuesName } from "../../values/schema/attribute-flags.ts";
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -44,16 +44,6 @@ export const driftBlock: BlockSchema = {
   },
   blocks: {},
 };
-
-const executionType = mapOf(stringType);
-const sensitiveValuesType = mapOf(listOf(stringType));
-
-const retiredOptions = {
-  optional: true,
-  internal: { from: "place" },
-  hostEffect: false,
-  description: "It must not be set. Conn3x uses `compiler_metadata` instead when it compiles a circuit.",
-} as const;
 
 /**
  * Builds the full schema of a resource type by adding the common settings and blocks, such as `when` and `ssh`, to its
@@ -132,18 +122,20 @@ export function buildHostResourceSchema(
         description:
           "The `restore_name` of each handler that the step notifies and that restores files. The step then saves the files that it changes. An empty list means that it notifies a handler with `restore_on_failure = true`, but runs on another host or as another user. A name that ends in `:network` applies only to files of the network and the firewall. Conn3x sets it when it compiles a circuit.",
       }),
-      [compilerMetadataName]: ofType(
-        objectOf({ execution: executionType, sensitive_values: sensitiveValuesType }),
-        {
-          optional: true,
-          internal: { from: "place" },
-          hostEffect: false,
-          description:
-            "The step's `retries`, `ignore_errors` and `sequential`, the information that `exclude_hosts` needs, and the sensitive parts of each setting, which OpenTofu and Terraform do not report to a provider. It is write-only. Conn3x sets it when it compiles a circuit.",
-        },
-      ),
-      execution: ofType(executionType, retiredOptions),
-      sensitive_values: ofType(sensitiveValuesType, retiredOptions),
+      [sensitiveValuesName]: ofType(mapOf(listOf(stringType)), {
+        optional: true,
+        internal: { from: "place" },
+        hostEffect: false,
+        description:
+          "The sensitive parts of each setting as JSON, because OpenTofu and Terraform do not report them to a provider. It is write-only. Conn3x sets it when it compiles a circuit.",
+      }),
+      [executionName]: ofType(mapOf(stringType), {
+        optional: true,
+        internal: { from: "place" },
+        hostEffect: false,
+        description:
+          "The step's `retries`, `ignore_errors` and `sequential`, and the information that `exclude_hosts` needs. It is write-only. Conn3x sets it when it compiles a circuit.",
+      }),
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({
         computed: true,

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
-import { isServerArgument, retiredArguments } from "../../values/schema/attribute-flags.ts";
+import { isServerArgument } from "../../values/schema/attribute-flags.ts";
 import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { isNull, Unknown } from "../../values/value.ts";
 import { normalizeSettings, type StoredInstance } from "./engine-simulator.ts";
@@ -68,10 +68,9 @@ export function defineConfigurationTests(fixture: ContractTestFixture): void {
 
   test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
     const { attributes, blocks } = provider().schema.resources.get(row.type)!;
-    // The server removes or refuses these arguments before the core plans.
+    // The protocol declares the sensitive values as write-only, and the server removes them before the core plans.
     const names = Object.keys(attributes).filter(
-      (name) =>
-        isConfigurable(attributes[name]!) && !isServerArgument(name) && !retiredArguments.includes(name),
+      (name) => isConfigurable(attributes[name]!) && !isServerArgument(name),
     );
     const unknown = Object.fromEntries(names.map((name) => [name, new Unknown()]));
     const { ssh } = stage();

@@ -185,14 +185,12 @@ export const isManagedPath = (attribute: AttributeSchema | undefined): boolean =
   attribute?.type.kind === "string" &&
   listPathRoles(attribute).some(({ role, select }) => role === "managed" && (attribute.identity || !select));
 
-/**
- * The write-only argument with a compiled step's sensitive values and execution settings. There is only one, because
- * OpenTofu shows every write-only attribute of a schema in every change, whether or not it is set.
- */
-export const compilerMetadataName = "compiler_metadata";
+/** The write-only argument that lists the sensitive parts of each setting. Only the provider's server reads it. */
+export const sensitiveValuesName = "sensitive_values";
 
-/** Checks whether an attribute is the write-only argument that only the provider's server reads. */
-export const isServerArgument = (name: string): boolean => name === compilerMetadataName;
+/** The write-only argument with a step's `retries`, `ignore_errors` and `sequential`. Only the provider's server reads it. */
+export const executionName = "execution";
 
-/** The arguments that the provider's server refuses. They are declared because no attribute may leave the schema. */
-export const retiredArguments: readonly string[] = ["execution", "sensitive_values"];
+/** Checks whether an attribute is one of the write-only arguments that never reach the core. */
+export const isServerArgument = (name: string): boolean =>
+  name === sensitiveValuesName || name === executionName;

@@ -267,7 +267,7 @@ function comparable(json: JsonObject<number>, engine: Engine): Json<number> {
     // them.
     if (name === "sensitive_values" && within[0] === "planned_values") return undefined;
     // Only compiled files have the argument with this name.
-    if (name === "compiler_metadata" && within[0] === "configuration") return undefined;
+    if (name === "sensitive_values" && within[0] === "configuration") return undefined;
     return value;
   });
 }

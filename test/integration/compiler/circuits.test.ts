@@ -76,7 +76,7 @@ const withoutLogins = (configuration: Configuration): Configuration => ({
     ...resource,
     body: {
       ...body,
-      items: body.items.filter((item) => !/^(ssh|compiler_metadata)$/.test(getItemName(item))),
+      items: body.items.filter((item) => !/^(ssh|sensitive_values|execution)$/.test(getItemName(item))),
     },
   })),
 });
