@@ -36,6 +36,7 @@ const languagePages = [
   "docs/reference/language.md",
   "docs/reference/lifecycle.md",
   "docs/reference/engines.md",
+  "docs/reference/compiled-files.md",
   "docs/guides/workers.md",
 ];
 

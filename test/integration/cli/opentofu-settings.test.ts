@@ -1,5 +1,5 @@
 /**
- * Compares the table of settings in docs/reference/engines.md with OpenTofu's variables, with our source and with the program's behaviour.
+ * Compares the table of settings in docs/reference/embedded-engine.md with OpenTofu's variables, with our source and with the program's behaviour.
  */
 
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,8 +14,8 @@ const root = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 const table = [
-  ...read("docs/reference/engines.md")
-    .split("\n### Settings and environment variables\n")[1]!
+  ...read("docs/reference/embedded-engine.md")
+    .split("\n## Settings and environment variables\n")[1]!
     .matchAll(/^\| (`.*?) \| (\w+) \|/gm),
 ].flatMap(([, names, status]) =>
   names!.split(", ").map((name) => ({ name: name.replaceAll("`", ""), status })),
