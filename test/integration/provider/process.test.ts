@@ -153,6 +153,6 @@ describe("go-plugin's services", () => {
 
   it("return UNIMPLEMENTED for an unknown method, as OpenTofu expects", async () => {
     const { client } = await start();
-    await expect(client.raw("/tfplugin6.Provider/ListResource")).rejects.toThrow(/UNIMPLEMENTED/);
+    await expect(client.raw("/tfplugin6.Provider/InvokeAction")).rejects.toThrow(/UNIMPLEMENTED/);
   });
 });
