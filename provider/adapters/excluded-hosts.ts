@@ -9,6 +9,7 @@ import {
   describeObject,
   describeStoredHost,
   encodePrivateField,
+  findUnmarkedSecret,
   isBeforeAction,
   isDelegated,
   isLiveReadType,
@@ -55,6 +56,8 @@ export function withExcludedHosts(provider: Provider): Provider {
     const { planned } = response;
     const isReplacement = isPostponed(priorPrivate) || unplanned.has(getObjectKey(type, planned));
     if (isNull(prior) && isReplacement && mayActOnDeletion(planned)) return deletionError(type, planned);
+    const secret = findUnmarkedSecret(provider.schema.resources.get(type)!, request);
+    if (secret !== undefined) return unmarkedSecretError(type, planned, secret);
     if (!mayChangeHost(request, response) && !isLiveReadType(type)) return undefined;
     if (servesExcludedHost(request) === false || isRunOnceStep(settings, planned))
       return neededChangeError(type, planned);
@@ -171,6 +174,13 @@ const neededChangeError = (type: string, object: Value): Diagnostic =>
     "excluded-host-is-needed",
     "Other hosts need a change on an excluded host",
     `This plan changes ${describeInstance(type, object)} on behalf of other hosts, because of run_on or run_once. They would continue without that change. Revert it until the host is back, or select another host for the step.`,
+  );
+
+const unmarkedSecretError = (type: string, object: Value, path: string): Diagnostic =>
+  errorDiagnostic(
+    "excluded-host-keeps-secret",
+    "Postponed change would reveal a secret",
+    `The setting ${path} of ${describeInstance(type, object)} is no longer sensitive, but the host keeps its old value, which the next plan would show. Until the host is back, wrap the new value in sensitive(), or keep the old value if you are removing the setting.`,
   );
 
 const missingResultError = (type: string, object: Value, result: string): Diagnostic =>

@@ -46,6 +46,7 @@ import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { type EngineRun, EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { createLateHostCheck } from "./host-lifecycle/late-hosts.ts";
+import { recordSensitiveSettings } from "./stored/sensitive-settings.ts";
 import { withPostponedChanges } from "./host-lifecycle/postponed-changes.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { RequestTracker } from "./host-lifecycle/request-tracker.ts";
@@ -205,7 +206,10 @@ export function createProvider({
         ...advised.diagnostics.map(withoutFailureCause),
         ...recordFailure(context, request, advised),
       ];
-      const recorded = storedGroups.record(getKind(type), advised, request.instance?.host);
+      // A direct run does not report the marks of a hand-written resource, so it could not compare them.
+      const isHandWritten = engine === "embedded" && request.instance?.circuit === undefined;
+      const marked = isHandWritten ? advised : recordSensitiveSettings(getKind(type).schema, request, advised);
+      const recorded = storedGroups.record(getKind(type), marked, request.instance?.host);
       return masks.response({ ...recorded, diagnostics }, [response.state]);
     };
     const prepared: ApplyRequest = {

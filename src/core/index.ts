@@ -176,3 +176,4 @@ export { separateRunsError, findSharedRun } from "./operations/shared-run.ts";
 export { findDisabledInspection } from "./objects/find-disabled-inspection.ts";
 export { findUnchangedSettings, recordAppliedInputs } from "./stored/applied-inputs.ts";
 export { createSlowHasher } from "./stored/secret-hash.ts";
+export { findUnmarkedSecret } from "./stored/sensitive-settings.ts";

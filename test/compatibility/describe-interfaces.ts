@@ -42,6 +42,7 @@ const privateData: Required<PrivateData> = {
   kept: [[]],
   readAt: "",
   secrets: new Map([["", ""]]),
+  sensitive: [""],
   inputs: new Map([["", ""]]),
   exact: new Map([["", ""]]),
   unsettled: true,

@@ -187,6 +187,7 @@ export const diagnosticCodes: readonly string[] = [
   "excluded-host-ambiguous",
   "excluded-host-has-deletion",
   "excluded-host-is-needed",
+  "excluded-host-keeps-secret",
   "excluded-host-result-missing",
   "excluded-host-unknown",
   "excluded-host-unverified",

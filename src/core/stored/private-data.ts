@@ -57,6 +57,8 @@ export interface PrivateData {
   readonly readAt?: string;
   /** The scrypt hashes of the last applied write-only values, keyed by setting name. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** The paths of the settings that were sensitive at the last apply. See `sensitive-settings.ts`. */
+  readonly sensitive?: readonly string[];
   /** The records of the settings that come from encrypted files, keyed by setting name. See `applied-inputs.ts`. */
   readonly inputs?: ReadonlyMap<string, string>;
   /**
@@ -132,6 +134,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.kept?.length) json.kept = data.kept;
   if (data.readAt !== undefined) json.read_at = data.readAt;
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
+  if (data.sensitive?.length) json.sensitive = data.sensitive;
   if (data.inputs?.size) json.inputs = Object.fromEntries(data.inputs);
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
   if (data.editedFiles?.size) json.edited_files = editedFilesToJson(data.editedFiles);
@@ -186,6 +189,7 @@ function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData 
     ...(json.missing === true && { hiddenDrift: "missing" }),
     created: Array.isArray(json.created) ? json.created.filter(isStoredKey) : [],
     secrets: toStringMap(json.secrets),
+    ...(isStringArray(json.sensitive) && { sensitive: json.sensitive }),
     ...(json.inputs !== undefined && { inputs: toStringMap(json.inputs) }),
     ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),
     ...(json.edited_files === undefined ? {} : { editedFiles: editedFilesFromJson(json.edited_files) }),

@@ -157,6 +157,21 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, engine)
     ]);
   });
 
+  test.each(["plain", "embedded"] as const)("hides a replaced secret that %s has applied", async (first) => {
+    const { apply, using, circuit, readAll } = await setUp();
+    const text = (content: string) => circuit(file("a", `\${${content}}`));
+    await using(first).apply(text('sensitive("old-secret")'));
+    const refusal = await apply(text('"public"'), 1, withoutH2);
+    expect(refusal).toContain("Postponed change would reveal a secret");
+    const outputs = [
+      refusal,
+      await apply(text('sensitive("public")'), 0, withoutH2),
+      await apply(text('"public"')),
+    ];
+    expect(outputs.join()).not.toContain("old-secret");
+    expect(readAll("a")).toEqual(["public", "public", ""]);
+  });
+
   test("gives other hosts only the results that an excluded host has had", async () => {
     const { apply, using, circuit, readAll } = await setUp();
     const token = (version: string) => `step "token" {
