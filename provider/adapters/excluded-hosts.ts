@@ -16,6 +16,7 @@ import {
   isPostponed,
   isRunOnceStep,
   markAsPostponed,
+  mayHaveFinalRun,
   type PlanRequest,
   type PlanResponse,
   type Provider,
@@ -33,6 +34,7 @@ import { isSkipped } from "../../src/revision/skipped-instances.ts";
 import { getFields, getStringAt } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
+import { detectDestroy } from "./engine-command.ts";
 import { mayChangeHost } from "./plan-check.ts";
 import { completePostponedObject, listMissingResults, planPostponedObject } from "./postponed-object.ts";
 
@@ -89,8 +91,8 @@ export function withExcludedHosts(provider: Provider): Provider {
     unplanned.delete(getObjectKey(type, prior));
     const response = await provider.planResource(request);
     if (hasErrors(response.diagnostics)) return response;
-    if (mayActOnDeletion(prior) && response.decision.keeps === undefined)
-      return { ...response, diagnostics: [deletionError(type, prior)] };
+    const error = checkDeletion(request, response);
+    if (error !== undefined) return { ...response, diagnostics: [error] };
     return {
       ...response,
       private: encodePrivateField({ ...decodePrivateField(response.private), leaves_host: true }),
@@ -138,6 +140,20 @@ export function withExcludedHosts(provider: Provider): Provider {
   };
 }
 
+function checkDeletion(
+  { type, prior }: PlanRequest,
+  { decision, planned, private: data }: PlanResponse,
+): Diagnostic | undefined {
+  if (decision.keeps !== undefined) return undefined;
+  if (mayActOnDeletion(prior)) return deletionError(type, prior);
+  const isHostForgotten = decodePrivateField(data)?.abandoned !== undefined;
+  if (isSkipped(prior) || isHostForgotten || detectDestroy()) return undefined;
+  // The postponed changes that need this handler may only be planned after its deletion.
+  return mayHaveFinalRun({ type, before: prior, after: planned })
+    ? handlerDeletionError(type, prior)
+    : undefined;
+}
+
 const getObjectKey = (type: string, object: Value): string =>
   `${getEndpoint(getSshBlock(object))} ${type} ${getStringAt(object, at("id"))}`;
 
@@ -167,6 +183,13 @@ const deletionError = (type: string, object: Value): Diagnostic =>
     "excluded-host-has-deletion",
     "Cannot delete an object on an excluded host",
     `This plan deletes ${describeInstance(type, object)}, and a provider cannot postpone a deletion. Keep the step and its for_each key, and set its "when" to false instead. That removes the object from the other hosts now, and from this host when it is back. If the host no longer exists, add its address to forget_hosts. If the instance is replaced on request, drop the request or run "untaint".`,
+  );
+
+const handlerDeletionError = (type: string, object: Value): Diagnostic =>
+  errorDiagnostic(
+    "excluded-host-has-deletion",
+    "Cannot delete a service handler on an excluded host",
+    `This plan deletes ${describeInstance(type, object)}, so the service would not load the changes that are postponed. Keep the handler until the host is back, or add a moved block if you have renamed it. If the host no longer exists, add its address to forget_hosts.`,
   );
 
 const neededChangeError = (type: string, object: Value): Diagnostic =>

@@ -46,7 +46,6 @@ import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { type EngineRun, EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { createLateHostCheck } from "./host-lifecycle/late-hosts.ts";
-import { recordSensitiveSettings } from "./stored/sensitive-settings.ts";
 import { withPostponedChanges } from "./host-lifecycle/postponed-changes.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { RequestTracker } from "./host-lifecycle/request-tracker.ts";
@@ -80,6 +79,7 @@ import { RestoreRecords } from "./restore/restore-records.ts";
 import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
 import { decodePrivate } from "./stored/private-data.ts";
 import { createSlowHasher } from "./stored/secret-hash.ts";
+import { recordSensitiveSettings } from "./stored/sensitive-settings.ts";
 import { createStateUpgrader } from "./stored/state-upgrader.ts";
 import { plainObject } from "./terraform-value-conversion.ts";
 import { validateBlock, validateResource } from "./validate/validate.ts";
@@ -208,7 +208,9 @@ export function createProvider({
       ];
       // A direct run does not report the marks of a hand-written resource, so it could not compare them.
       const isHandWritten = engine === "embedded" && request.instance?.circuit === undefined;
-      const marked = isHandWritten ? advised : recordSensitiveSettings(getKind(type).schema, request, advised);
+      const marked = isHandWritten
+        ? advised
+        : recordSensitiveSettings(getKind(type).schema, request, advised);
       const recorded = storedGroups.record(getKind(type), marked, request.instance?.host);
       return masks.response({ ...recorded, diagnostics }, [response.state]);
     };

@@ -177,3 +177,4 @@ export { findDisabledInspection } from "./objects/find-disabled-inspection.ts";
 export { findUnchangedSettings, recordAppliedInputs } from "./stored/applied-inputs.ts";
 export { createSlowHasher } from "./stored/secret-hash.ts";
 export { findUnmarkedSecret } from "./stored/sensitive-settings.ts";
+export { mayHaveFinalRun } from "./handlers/final-runs.ts";

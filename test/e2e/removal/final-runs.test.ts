@@ -153,6 +153,29 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       expect(await plan(other)).toMatchObject(refused);
     });
 
+    test.runIf(runner.isPlain)(
+      "keeps the handler of an excluded host for its postponed removal",
+      async () => {
+        const { host, project, apply, plan } = await start(site + handler);
+        const listHostIn = (...settings: string[]) => {
+          const lines = settings.map((name) => `${name} = ["${host.address}"]\n`);
+          writeFileSync(join(project.directory, "provider.tf"), `provider "conn3x" {\n${lines.join("")}}\n`);
+        };
+        const disabled = site.replace("notify = [handler.reload]", "when = false");
+        await apply(site + handler);
+        listHostIn("exclude_hosts");
+        expect(await apply(site.replace("notify", "when = false\nnotify") + handler)).toBe("");
+        expect(await plan(disabled)).toMatchObject({
+          status: 1,
+          output: expect.stringContaining("Cannot delete a service handler on an excluded host"),
+        });
+        listHostIn("exclude_hosts", "forget_hosts");
+        expect(await plan(disabled)).toMatchObject({ status: 2 });
+        listHostIn();
+        expect(await apply(disabled)).toBe("main");
+      },
+    );
+
     test("reloads for a disabled module", async () => {
       const { host, project, apply, plan } = await start(site + handler);
       expect(await apply(other + call())).toBe("main site");

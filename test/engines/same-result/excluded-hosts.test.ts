@@ -172,6 +172,19 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, engine)
     expect(readAll("a")).toEqual(["public", "public", ""]);
   });
 
+  test("hides a secret that leaves the environment of a handler", async () => {
+    const { apply, circuit } = await setUp();
+    const text = (variables: string) =>
+      circuit(
+        file("a", "1", notify),
+        `handler "reload" {\ncommand {\nrun = "true"\nenvironment = { ${variables} }\n}\n}`,
+      );
+    await apply(text('A = sensitive("first-secret"), B = sensitive("second-secret"), C = "1"'));
+    await apply(text('A = sensitive("first-secret"), B = sensitive("third-secret"), C = "2"'), 0, withoutH2);
+    const refusal = await apply(text('A = sensitive("first-secret")'), 1, withoutH2);
+    expect(refusal).toContain('The setting environment["B"] of');
+  });
+
   test("gives other hosts only the results that an excluded host has had", async () => {
     const { apply, using, circuit, readAll } = await setUp();
     const token = (version: string) => `step "token" {
