@@ -266,8 +266,8 @@ function comparable(json: JsonObject<number>, engine: Engine): Json<number> {
     // For a replaced instance, the engine omits the schema's sensitive attributes here. Its resource changes include
     // them.
     if (name === "sensitive_values" && within[0] === "planned_values") return undefined;
-    // Only compiled files have the argument with this name.
-    if (name === "sensitive_values" && within[0] === "configuration") return undefined;
+    // Only compiled files have these arguments.
+    if (["sensitive_values", "execution"].includes(name) && within[0] === "configuration") return undefined;
     return value;
   });
 }
