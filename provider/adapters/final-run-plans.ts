@@ -11,10 +11,13 @@ import { createListedHostCheck } from "../../src/host/login/index.ts";
 import { type PlannedFinalRun, withRunEvidence } from "../../src/revision/handlers/run-evidence.ts";
 import { getFields } from "../../src/values/nested-values.ts";
 import { detectDestroy, isApplyingFile } from "./engine-command.ts";
+import { maskDiagnostics } from "./plan-diagnostics.ts";
+import { createRunWarnings } from "./run-warnings.ts";
 
 /** Wraps a provider. The plan of a deleted handler waits for a pause in the reads and plans, which may affect its run. */
 export function withFinalRunPlans(provider: Provider): Provider {
   const requests = new RequestTracker();
+  const warnAboutRun = createRunWarnings();
   let planFinalRuns: ReturnType<typeof createFinalRunPlanner> | undefined;
   let isApplying = false;
   return {
@@ -35,12 +38,18 @@ export function withFinalRunPlans(provider: Provider): Provider {
       if (hasErrors(response.diagnostics) || detectDestroy()) return response;
       const { decision, planned: after } = response;
       const change = { ...unnamed, type: request.type, decision, before: request.prior, after };
-      const { finalRuns, errors, evidence } = await planFinalRuns(change);
+      const { finalRuns, errors, evidence, lateRuns = [] } = await planFinalRuns(change);
+      // The engines do not collapse equal warnings about a resource that has left the configuration.
+      const warnings = new Map(lateRuns.flatMap(warnAboutRun).map((one) => [one.summary, one]));
       return {
         ...response,
         decision: evidence ? withRunEvidence(decision, evidence) : decision,
         private: finalRuns.length > 0 ? addFinalRuns(response.private, finalRuns) : response.private,
-        diagnostics: [...response.diagnostics, ...errors],
+        diagnostics: [
+          ...response.diagnostics,
+          ...errors,
+          ...maskDiagnostics(provider, [...warnings.values()]),
+        ],
       };
     },
     applyResource(request) {

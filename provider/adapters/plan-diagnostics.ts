@@ -23,15 +23,16 @@ export function withPlanDiagnostics(
     },
     async planResource(request) {
       const response = await provider.planResource(request);
-      const mask = (text: string): string => provider.privateFiles?.maskText(text) ?? text;
-      const added = (await check(request, response, isApplying)).map((one) => ({
-        ...one,
-        summary: mask(one.summary),
-        detail: mask(one.detail),
-      }));
+      const added = maskDiagnostics(provider, await check(request, response, isApplying));
       return added.length === 0
         ? response
         : { ...response, diagnostics: [...response.diagnostics, ...added] };
     },
   };
+}
+
+/** Masks the private content that a provider has seen in diagnostics that its core has not written. */
+export function maskDiagnostics(provider: Provider, diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  const mask = (text: string): string => provider.privateFiles?.maskText(text) ?? text;
+  return diagnostics.map((one) => ({ ...one, summary: mask(one.summary), detail: mask(one.detail) }));
 }

@@ -58,6 +58,8 @@ interface FinalRunFindings {
   readonly finalRuns: readonly PlannedFinalRun[];
   /** Set if the instance is a deleted handler that runs. */
   readonly evidence?: RunEvidence | undefined;
+  /** The other deleted handlers that run, if their own plans came too early to show that. */
+  readonly lateRuns?: readonly Change[];
   readonly errors: readonly Diagnostic[];
 }
 
@@ -85,6 +87,8 @@ export function createFinalRunPlanner(
   /** The services of the handlers that stay. For a handler with `run_on`, the host is appended. */
   const configured = new Set<string | undefined>();
   const waiting = new Set<string | undefined>();
+  /** The deleted handlers whose plans have ended without showing a run. */
+  const unannounced = new Set<Change>();
 
   /** Checks whether the host of a deleted instance has left the configuration. Without evidence, it has not. */
   const isHostRemoved = (deleted: Change, handler: Change): boolean => {
@@ -138,7 +142,10 @@ export function createFinalRunPlanner(
     const errors = waits ? await waitForErrors(service) : [];
     const handlers = waits ? [...ending].filter(({ after }) => isNull(after)) : [handler];
     const evidence = describe(handler).runs ? findRunCondition(handler) : undefined;
-    return { finalRuns: handlers.map(describe), evidence, errors };
+    const late = handlers.filter((one) => unannounced.has(one) && describe(one).runs);
+    for (const one of late) unannounced.delete(one);
+    if (evidence === undefined) unannounced.add(handler);
+    return { finalRuns: handlers.map(describe), evidence, lateRuns: late.map(withFinalRun), errors };
   };
 
   return async (change) => {
@@ -155,6 +162,11 @@ export function createFinalRunPlanner(
 const findRunCondition = (handler: Change): RunEvidence => ({
   isFinal: true,
   obstacle: { cause: "unmet_need", reason: getFinalRunNeed(handler)!.reason, isCertain: false },
+});
+
+const withFinalRun = (handler: Change): Change => ({
+  ...handler,
+  decision: withRunEvidence(handler.decision, findRunCondition(handler)),
 });
 
 /** Returns a key that the instances of a service handler share, on all hosts or on one target of `run_on`. */

@@ -57,7 +57,7 @@ interface HandlerGroup {
 const getRecords = memoize((_: EngineWalk) => ({
   /** The combined findings of the plan, by the revision of the handler. */
   plans: new Map<string, PlannedFinalRun>(),
-  /** The deletions of the handlers that have a plan, by each revision in their triggers. */
+  /** The finished deletions of the handlers that have a plan, by each revision in their triggers. */
   deleted: new Map<string, ApplyRequest[]>(),
   /** The revisions of the steps whose changes have succeeded. */
   finished: new Set<string>(),
@@ -74,13 +74,26 @@ export async function applyWithFinalRuns(
   apply: Apply,
 ): Promise<ApplyResponse> {
   if (isNull(request.prior)) return apply(context, request);
-  for (const plan of request.finalRuns ?? []) recordPlan(context, plan);
+  if (request.finalRuns !== undefined) await receivePlans(context, request.finalRuns);
   try {
     const isHandler = context.kinds.get(request.type)!.role === "action";
     return await (isHandler ? applyHandler(context, request, apply) : applyStep(context, request, apply));
   } catch (error) {
     return failureResponse(request, toDiagnostic(error));
   }
+}
+
+/**
+ * Records the findings of the plan, and postpones the handlers that were deleted before their findings arrived. Those
+ * have left the state, so a failure before their steps would lose their runs.
+ */
+async function receivePlans(context: ProviderContext, plans: readonly PlannedFinalRun[]): Promise<void> {
+  const { deleted } = getRecords(context.walk);
+  for (const plan of plans) recordPlan(context, plan);
+  const steps = plans.flatMap(({ awaited }) => awaited);
+  const deletions = new Set(steps.flatMap((revision) => deleted.get(revision) ?? []));
+  // An error concerns another instance, whose steps try again and report it.
+  await Promise.allSettled([...deletions].map((deletion) => postpone(context, deletion)));
 }
 
 function recordPlan({ walk }: ProviderContext, plan: PlannedFinalRun): void {
@@ -98,11 +111,21 @@ async function applyHandler(
   const { plans, deleted } = getRecords(context.walk);
   const plan = isNull(request.planned) ? plans.get(getRevision(request.prior)) : undefined;
   if (plan === undefined) return apply(context, request);
+  if (plan.runs && listAwaitedSteps(context, request).length === 0)
+    return apply(context, { ...request, decision: finalRunDecision });
+  const response = plan.runs ? deletedResponse(request) : await apply(context, request);
+  if (hasErrors(response.diagnostics)) return response;
   for (const revision of listTriggers(request.prior)) deleted.getOrInsert(revision, []).push(request);
-  if (!plan.runs) return apply(context, request);
-  if (plan.awaited.length === 0) return apply(context, { ...request, decision: finalRunDecision });
+  // Later findings may have arrived during the deletion.
   await postpone(context, request);
-  return deletedResponse(request);
+  return response;
+}
+
+/** Returns the revisions of the unfinished steps that precede the run of a deleted handler. Without a run, there are none. */
+function listAwaitedSteps({ walk }: ProviderContext, deletion: ApplyRequest): readonly string[] {
+  const { plans, finished } = getRecords(walk);
+  const { runs, awaited } = plans.get(getRevision(deletion.prior))!;
+  return runs ? awaited.filter((revision) => !finished.has(revision)) : [];
 }
 
 const deletionDecision = { ...noChangeDecision, action: "delete" } as const;
@@ -118,14 +141,15 @@ function getGroup({ walk }: ProviderContext, session: ReadOnlySession): HandlerG
   }));
 }
 
-/** Adds a deleted handler to its group and records it on the host, unless the group already awaits all of its steps. */
+/** Adds a deleted handler to its group and records it on the host, if it awaits a step that the group does not. */
 async function postpone(context: ProviderContext, deletion: ApplyRequest): Promise<void> {
-  const { plans, finished } = getRecords(context.walk);
+  if (listAwaitedSteps(context, deletion).length === 0) return;
   const handler = getRevision(deletion.prior);
   const session = getSession(context, deletion.login ?? getSshBlock(deletion.prior));
   const group = getGroup(context, session);
   await context.locks.withLock(group.lock, async () => {
-    const steps = plans.get(handler)!.awaited.filter((revision) => !finished.has(revision));
+    const steps = listAwaitedSteps(context, deletion);
+    if (steps.length === 0) return;
     if (group.handlers.has(handler) && steps.every((revision) => group.awaited.has(revision))) return;
     await assertNotFrozen(context, session);
     const record = {
@@ -148,22 +172,22 @@ async function applyStep(
   request: ApplyRequest,
   apply: Apply,
 ): Promise<ApplyResponse> {
-  const { plans, deleted, groups } = getRecords(context.walk);
+  const { deleted, finished, groups } = getRecords(context.walk);
   const revision = getRevision(request.prior);
-  for (const deletion of deleted.get(revision) ?? []) {
-    const { runs, awaited } = plans.get(getRevision(deletion.prior))!;
-    if (runs && awaited.includes(revision)) await postpone(context, deletion);
-  }
+  for (const deletion of deleted.get(revision) ?? [])
+    if (listAwaitedSteps(context, deletion).includes(revision)) await postpone(context, deletion);
   const response = await apply(context, request);
   if (hasErrors(response.diagnostics)) return response;
+  finished.add(revision);
   const ssh = request.login ?? getSshBlock(isNull(request.planned) ? request.prior : request.planned);
   const session = withoutConnecting(context, () => findSession(context, ssh));
   if (session === undefined) return response;
   const earlierRuns = listAwaitingRuns(context, session, request.prior);
   if (earlierRuns.length === 0 && groups.size === 0) return response;
   const group = getGroup(context, session);
-  if (earlierRuns.length === 0 && !group.awaited.has(revision)) return response;
   const diagnostics = await context.locks.withLock(group.lock, async () => {
+    // Another instance may be postponing a handler that awaits this step, so the check needs the lock.
+    if (earlierRuns.length === 0 && !group.awaited.has(revision)) return [];
     for (const run of earlierRuns) await loadRecords(context, group, run, ssh!);
     return finishStep(context, group, { ...request, login: ssh! }, apply);
   });
@@ -213,7 +237,6 @@ async function finishStep(
   await sendStoreRequest(getSession(context, step.login), "delete the record of the final run", deletion);
   for (const name of names) group.handlers.delete(name);
   group.awaited.delete(revision);
-  getRecords(context.walk).finished.add(revision);
   return diagnostics;
 }
 
