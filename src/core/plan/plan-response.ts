@@ -41,6 +41,7 @@ import {
   hasMigrationRecord,
   isRestoreRequested,
   listRestoringHandlers,
+  type RestoringHandler,
   recordHandler,
 } from "../restore/index.ts";
 import {
@@ -75,6 +76,21 @@ interface CheckResults {
   readonly removalErrors: readonly Diagnostic[];
 }
 
+/** Returns the notes on the restore of a handler that stem from earlier applies. */
+async function describeInheritedFiles(
+  context: ProviderContext,
+  handler: RestoringHandler,
+): Promise<string[]> {
+  // The refresh has already reported a host that cannot be read.
+  const notes = [...(await describeReturnedFiles(context, handler).catch(() => []))];
+  // An external engine plans a handler again during the apply, after the commands that its plan has already reported.
+  const followsEarlierMigration =
+    !handler.progress.hasMigrationRecord && hasMigrationRecord(context, handler);
+  if (followsEarlierMigration && !isRestoreRequested([handler]))
+    notes.push(describeKeptFiles("a command of an earlier apply"));
+  return notes;
+}
+
 /** Runs the checks of the guards, and combines the decision with the results of all checks. */
 export async function buildPlanResponse(
   context: ProviderContext,
@@ -94,11 +110,7 @@ export async function buildPlanResponse(
   const session = notifiesRestore ? findSession(context, getSshBlock(planned)) : undefined;
   const handler =
     decision.action === "none" ? undefined : recordHandler(context, kind, { ...request, planned });
-  const besides: string[] = [];
-  // The refresh has already reported a host that cannot be read.
-  if (handler) besides.push(...(await describeReturnedFiles(context, handler).catch(() => [])));
-  if (handler && hasMigrationRecord(context, handler) && !isRestoreRequested([handler]))
-    besides.push(describeKeptFiles("a command of an earlier apply"));
+  const besides = handler ? await describeInheritedFiles(context, handler) : [];
   besides.push(...(removalResult?.removalNotes ?? []));
   const results = [removalResult, checkResult, ...guarded];
   besides.push(...results.flatMap((one) => visibleSideEffects(one?.besides)));
