@@ -18,6 +18,7 @@ import { deletedResponse, failureResponse } from "../apply/apply-response.ts";
 import type { EngineWalk } from "../host-lifecycle/engine-walk.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { assertNotFrozen } from "../hosts/frozen-host.ts";
+import { describeStoredHost } from "../objects/describe-stored-host.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import {
@@ -34,6 +35,7 @@ import {
   recordHandler,
   sendStoreRequest,
 } from "../restore/index.ts";
+import { describeObject } from "../review/describe-object.ts";
 import {
   type DeletedHandler,
   decodeDeletedHandler,
@@ -229,7 +231,8 @@ async function finishStep(
     const request = toFinalRequest(context, handler, step);
     const restoring = recordHandler(context, context.kinds.get(request.type)!, request);
     if (restoring !== undefined) restoring.isPostponed = true;
-    diagnostics.push(...(await apply(context, request)).diagnostics);
+    const response = await apply(context, request);
+    diagnostics.push(...response.diagnostics.map((one) => nameStep(one, step)));
     if (hasErrors(diagnostics)) return diagnostics;
   }
   const names = handlers.map(([name]) => name);
@@ -238,6 +241,13 @@ async function finishStep(
   for (const name of names) group.handlers.delete(name);
   group.awaited.delete(revision);
   return diagnostics;
+}
+
+/** Adds the step to the error of a final run. The engines show no address for a resource that has left the configuration. */
+function nameStep(diagnostic: Diagnostic, { type, prior, instance }: ApplyRequest): Diagnostic {
+  if (diagnostic.severity !== "error" || instance !== undefined) return diagnostic;
+  const step = `${describeObject(type, prior)} on ${describeStoredHost(prior)}`;
+  return { ...diagnostic, detail: `${diagnostic.detail} The resource is ${step}.` };
 }
 
 /** Checks whether a step notifies a deleted handler again. Its new instance then runs, after all of its steps. */

@@ -105,7 +105,7 @@ export async function restoreService(
     serviceKey !== undefined && one.serviceKey === serviceKey ? [] : one.name,
   );
   let text = describeRestore({ restored, left, recovery: recovery?.text, check, completed });
-  if (returned.length > 0 && context.engine !== "embedded")
+  if (returned.length > 0 && context.engine !== "embedded" && !handler.isPostponed)
     text +=
       "\nIf you destroy the resources or delete the handler instead, delete the removed files manually.";
   const restoredSteps = parseRestoreMarkers(output).flatMap(({ store, state, step }) => {

@@ -121,12 +121,16 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
     });
 
     test("keeps the final run pending while its check fails, or until the module returns", async () => {
-      const { host, apply, expectFinished } = await start(site + key + checkedHandler);
+      const { host, project, apply, expectFinished } = await start(site + key + checkedHandler);
       await apply(other + call());
       await host.must("touch /srv/invalid");
       expect(await apply(other, 1)).toBe("");
-      await apply(other, 1);
-      await host.must("rm /srv/invalid");
+      const repeated = await project.run(["apply", "-auto-approve"]);
+      const output = repeated.output.replace(/[\s│]+/g, " ");
+      expect(repeated.status, output).toBe(1);
+      expect(output).toMatch(/state rm '|The resource is conn3x_file "\/srv\/conf\/site"/);
+      expect(output).not.toContain("delete the removed files manually");
+      await host.must("rm /srv/invalid; : >/srv/loaded");
       // Only the embedded engine still has the handler, and knows that the service runs with the restored files.
       expect(await apply(other + call())).toBe(runner.engine ? "key main site" : "");
       await expectFinished();
