@@ -73,4 +73,20 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     await apply(circuit(""));
     expect(takeLog()).toEqual([]);
   });
+
+  test.each(["embedded", "plain"] as const)(
+    "%s: runs a block with only_if_before only if its script succeeded before the action",
+    async (runner) => {
+      const { takeLog, apply } = setUp(runner);
+      // The action creates the log.
+      const blocks = ["test -e", "test ! -e"].map(
+        (condition) => `verify {
+          only_if_before = "${condition} \${path.cwd}/log"
+          command { run = "echo '${condition}' >>\${path.cwd}/log" }
+        }`,
+      );
+      await apply(circuit(blocks.join("\n")));
+      expect(takeLog()).toEqual(["reload", "test ! -e"]);
+    },
+  );
 });

@@ -61,6 +61,8 @@ interface ActionOperations {
   readonly watch: readonly Operation[];
   /** Checks only that the service has not crashed. */
   readonly probe: readonly Operation[];
+  /** The `verify` blocks that apply to this run. */
+  readonly verification: readonly Operation[];
   readonly isRestart: boolean;
   /** Whether a step has left the start of the service to this handler. */
   readonly mustStart: boolean;
@@ -157,7 +159,7 @@ async function decideAction(
     restoresFiles: restore.isEnabled,
     isRestart: mustStart || service?.isRestart,
   };
-  const verification = listVerification(handler);
+  const verification = await listVerification(handler, !isJustStarted);
   const mayOverlap =
     request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers();
   const { run, watch, load } = isJustStarted
@@ -176,7 +178,8 @@ async function decideAction(
   if (isReverted && (await findFault(handler, [...probe, ...verification])) === undefined)
     return skipped("the service already runs with the restored files");
   const skipReason = isJustStarted ? "the service was just started" : undefined;
-  return { run, watch, probe, isRestart: runRequest.isRestart ?? true, mustStart, skipReason, load };
+  const isRestart = runRequest.isRestart ?? true;
+  return { run, watch, probe, verification, isRestart, mustStart, skipReason, load };
 }
 
 /** Checks whether an action may load network or firewall files that do not notify it. */
@@ -269,21 +272,34 @@ function recordRestart(
   restarts.recordRestart(host, service, changeCount);
 }
 
-async function verify(handler: ActionRun, writer: HostWriter, { probe }: ActionOperations): Promise<void> {
-  await performOperations(writer, listVerification(handler), handler.progress).catch(
-    async (error: unknown) => {
-      const failure = toDiagnostic(error);
-      const crash = isConnectionFailure(failure) ? undefined : await findFault(handler, probe);
-      const cause = crash ? `\n${crash.detail}` : "";
-      const note = `\nThe handler's action succeeded, but its verification did not.${describeNextStep(handler.restore)}`;
-      throw new InstanceFailure(appendDetail(failure, cause + note));
-    },
-  );
+async function verify(
+  handler: ActionRun,
+  writer: HostWriter,
+  { probe, verification }: ActionOperations,
+): Promise<void> {
+  await performOperations(writer, verification, handler.progress).catch(async (error: unknown) => {
+    const failure = toDiagnostic(error);
+    const crash = isConnectionFailure(failure) ? undefined : await findFault(handler, probe);
+    const cause = crash ? `\n${crash.detail}` : "";
+    const note = `\nThe handler's action succeeded, but its verification did not.${describeNextStep(handler.restore)}`;
+    throw new InstanceFailure(appendDetail(failure, cause + note));
+  });
 }
 
-function listVerification({ kind, settings, isFinal }: ActionRun): readonly Operation[] {
+/**
+ * Runs the scripts of `only_if_before`, and returns the operations of the `verify` blocks that apply.
+ *
+ * @param willAct whether the action runs. Otherwise there is no earlier state to compare with.
+ */
+async function listVerification(handler: ActionRun, willAct: boolean): Promise<readonly Operation[]> {
+  const { kind, settings, isFinal } = handler;
   if (isFinal) return [];
-  return kind.listChecks?.(settings, "verify") ?? [];
+  const conditions = willAct ? (kind.listVerifyConditions?.(settings) ?? []) : [];
+  const met = new Set<string>();
+  for (const [condition, operations] of conditions) {
+    if ((await findFault(handler, operations)) === undefined) met.add(condition);
+  }
+  return kind.listChecks?.(settings, "verify", met) ?? [];
 }
 
 /** Performs operations that change nothing, and returns their failure, if any. */

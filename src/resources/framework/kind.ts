@@ -55,8 +55,18 @@ export interface ReadableResourceType<F, Q extends Plain>
  */
 export interface ActionKind extends ActionDefinition<SettingDeclarations>, ResourceType {
   readonly role: "action";
-  /** Returns the operations of the handler's `check` or `verify` blocks. */
-  readonly listChecks?: (desired: PlainObject, phase: "check" | "verify") => readonly Operation[];
+  /**
+   * Returns the operations of the handler's `check` or `verify` blocks.
+   *
+   * @param metConditions the scripts of `only_if_before` that have succeeded. Blocks with another one are omitted.
+   */
+  readonly listChecks?: (
+    desired: PlainObject,
+    phase: "check" | "verify",
+    metConditions?: ReadonlySet<string>,
+  ) => readonly Operation[];
+  /** Returns each script of `only_if_before`, with the operations that run it. */
+  readonly listVerifyConditions?: (desired: PlainObject) => ReadonlyMap<string, readonly Operation[]>;
 }
 
 /** The resource type of a step that only reads its host. */

@@ -8,6 +8,7 @@ import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-
 import { type BlockSchema, bool, isConfigurable, string } from "../../values/schema/schema.ts";
 import { toObjectRequest, validateConfig } from "./hook-requests.ts";
 import type { ActionKind } from "./kind.ts";
+import type { Operation } from "./operation.ts";
 import { reservedSettingNames } from "./settings.ts";
 
 /** The settings of an action that describe when it runs or serve its deletion, and therefore do not apply to a check. */
@@ -31,6 +32,18 @@ const blockDescriptions = {
 type CheckPhase = keyof typeof blockDescriptions;
 
 const phases = Object.keys(blockDescriptions) as CheckPhase[];
+
+const phaseSettings = {
+  check: {},
+  verify: {
+    only_if_before: string({
+      optional: true,
+      hostEffect: false,
+      description:
+        "A `/bin/sh` script that runs before the handler's action, and must not change anything. The block is skipped unless the script exits with status 0. Use it to require that something still works if it worked before.",
+    }),
+  },
+};
 
 const restoreSettings = {
   restore_on_failure: bool({
@@ -57,7 +70,13 @@ export function withVerification(kind: ActionKind, checks: readonly ActionKind[]
   const blocks = Object.fromEntries(checks.map((check) => [check.name, buildCheckSchema(check)]));
   const phaseBlocks = phases.map((phase): [string, BlockSchema] => [
     phase,
-    { description: blockDescriptions[phase], repeated: true, hostEffect: false, attributes: {}, blocks },
+    {
+      description: blockDescriptions[phase],
+      repeated: true,
+      hostEffect: false,
+      attributes: phaseSettings[phase],
+      blocks,
+    },
   ]);
   return {
     ...kind,
@@ -71,12 +90,21 @@ export function withVerification(kind: ActionKind, checks: readonly ActionKind[]
       ...phases.flatMap((phase) => validateChecks(request.config, phase, checks)),
       ...validateRestoreName(request.config),
     ],
-    listChecks: (desired, phase) =>
-      listChecks(desired, phase, checks).flatMap(({ action, settings }) =>
-        action.run({ ...toObjectRequest(action, settings), started: undefined }),
-      ),
+    listChecks: (desired, phase, metConditions = new Set()) =>
+      listChecks(desired, phase, checks)
+        .filter(({ condition }) => condition === undefined || metConditions.has(condition))
+        .flatMap(({ action, settings }) => buildOperations(action, settings)),
+    listVerifyConditions(desired) {
+      const command = checks.find(({ name }) => name === "command")!;
+      const conditions = listChecks(desired, "verify", checks).flatMap(({ condition }) => condition ?? []);
+      const unset = Object.fromEntries(Object.keys(command.schema.attributes).map((name) => [name, null]));
+      return new Map(conditions.map((run) => [run, buildOperations(command, { ...unset, run })]));
+    },
   };
 }
+
+const buildOperations = (action: ActionKind, settings: PlainObject): readonly Operation[] =>
+  action.run({ ...toObjectRequest(action, settings), started: undefined });
 
 const validateRestoreName = (config: PlainObject): readonly Diagnostic[] =>
   config.restore_on_failure === true && (config.restore_name ?? null) === null
@@ -112,11 +140,16 @@ const listBlocks = (list: Plain | undefined, path: Path) =>
   );
 
 const listChecks = (object: PlainObject, phase: CheckPhase, checks: readonly ActionKind[]) =>
-  listBlocks(object[phase], at(phase)).flatMap(({ settings, path }) =>
-    checks.flatMap((action) =>
-      listBlocks(settings[action.name], [...path, ...at(action.name)]).map((block) => ({ action, ...block })),
-    ),
-  );
+  listBlocks(object[phase], at(phase)).flatMap(({ settings, path }) => {
+    const condition = typeof settings.only_if_before === "string" ? settings.only_if_before : undefined;
+    return checks.flatMap((action) =>
+      listBlocks(settings[action.name], [...path, ...at(action.name)]).map((block) => ({
+        action,
+        condition,
+        ...block,
+      })),
+    );
+  });
 
 const validateChecks = (
   config: PlainObject,

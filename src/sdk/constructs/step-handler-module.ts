@@ -31,6 +31,11 @@ type HandlerCheck = Pick<Definition<"step" | "handler", unknown, unknown>, "kind
   readonly for_each?: Input<Record<string, unknown> | readonly unknown[]>;
 };
 
+type VerifyCheck = HandlerCheck & {
+  /** A script that runs before the action. The check is skipped unless it succeeds. */
+  readonly only_if_before?: Input<string>;
+};
+
 export interface HandlerOptions extends StepAndHandlerOptions {
   /** A condition that is evaluated per host. Where it is false, the handler ignores its notifications. */
   when?: Input<boolean>;
@@ -42,7 +47,7 @@ export interface HandlerOptions extends StepAndHandlerOptions {
    * Checks that run in order after the action. If one fails, the handler stays pending. An entry with `for_each` is
    * repeated for each element of a collection, which its settings can refer to as `verify.key` and `verify.value`.
    */
-  verify?: readonly HandlerCheck[];
+  verify?: readonly VerifyCheck[];
   /** Checks in the same form as {@link verify} that run before the action. If one fails, the action does not run. */
   check?: readonly HandlerCheck[];
 }
@@ -277,11 +282,10 @@ export class Handler<
   toBody(): object {
     const { check = [], verify = [], ...options } = this.options;
     const checks = Object.entries({ check, verify }).flatMap(([type, entries]) =>
-      entries.map(({ kind, settings, for_each }) =>
-        for_each === undefined
-          ? { [type]: { [kind]: settings } }
-          : { dynamic: { [type]: { for_each, content: { [kind]: settings } } } },
-      ),
+      entries.map(({ kind, settings, for_each, only_if_before }: VerifyCheck) => {
+        const content = { [kind]: settings, ...(only_if_before !== undefined && { only_if_before }) };
+        return for_each === undefined ? { [type]: content } : { dynamic: { [type]: { for_each, content } } };
+      }),
     );
     const body = { [this.kind]: this.settings, ...options };
     // An array keeps the order of literal and dynamic blocks.

@@ -242,6 +242,7 @@ circuit "web" {
     }
     verify {
       command { run = "check" }
+      only_if_before = "worked"
     }
     dynamic "verify" {
       for_each = [80, 443]
@@ -269,7 +270,7 @@ circuit "after" {
       restore_on_failure: true,
       check: [ts.command({ run: "test" })],
       verify: [
-        ts.command({ run: "check" }),
+        { ...ts.command({ run: "check" }), only_if_before: "worked" },
         { ...ts.waitFor({ port: ts.expr`verify.value` }), for_each: [80, 443] },
       ],
     });
