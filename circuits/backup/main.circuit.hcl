@@ -77,7 +77,7 @@ circuit "backup" {
         # Managed by Conn3x: changes by hand are reverted.
         . ${step.environment.path}
         export RESTIC_REPOSITORY='${trimsuffix(local.repository, "/")}/${host.name}'
-        export RESTIC_PASSWORD_FILE=${local.directory}/password
+        export RESTIC_PASSWORD_FILE=${local.password_file}
         export RESTIC_CACHE_DIR=/var/cache/${local.unit}
         exec restic "$@"
       EOT
@@ -86,10 +86,21 @@ circuit "backup" {
     }
   }
 
+  step "new_key" {
+    description = "adds a key for a new password"
+
+    command {
+      run                = local.add_key
+      unless             = local.has_key
+      secret_environment = { PASSWORD = var.password }
+      timeout            = 300
+    }
+  }
+
   # The validation prevents a working password from being replaced by a password that cannot open the repository.
   step "password" {
     file {
-      path           = "${local.directory}/password"
+      path           = local.password_file
       secret_content = var.password
       mode           = "0600"
       validate       = "! ${local.restic} --no-lock cat config >/dev/null 2>&1 || ${local.restic} --no-lock --password-file %s cat config"
@@ -137,6 +148,25 @@ circuit "backup" {
         IOSchedulingPriority=7
         UMask=0077
       EOT
+    }
+  }
+
+  step "old_keys" {
+    description = "removes the keys of previous passwords"
+
+    command {
+      run      = local.remove_old_keys
+      unless   = "on_error=1\n${local.find_old_keys}[ -n \"$users\" ]"
+      timeout  = 300
+      triggers = { key = step.new_key.revision, password = step.password.revision }
+    }
+  }
+
+  step "shared_keys" {
+    query {
+      run     = "on_error=0\n${local.find_old_keys}[ -z \"$users\" ] || echo \"key$old, used by $users\""
+      timeout = 120
+      warning = "A previous password still opens the backups, because other backups in the repository may need its key. Apply the new password to them. If they no longer exist, run \"${local.unit} key remove ID\". This concerns"
     }
   }
 }
