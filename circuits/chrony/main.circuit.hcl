@@ -21,6 +21,24 @@ circuit "chrony" {
     }
   }
 
+  step "existing" {
+    when = !var.replace_existing
+    query {
+      run           = <<-EOT
+        ! grep -qs 'Managed by Conn3x' /etc/chrony/chrony.conf && systemctl is-active --quiet chrony || exit 0
+        cat /etc/chrony/chrony.conf /etc/chrony/conf.d/*.conf 2>/dev/null | awk '{ $1 = $1 } $1 == "allow"' | grep -vxF "$RULES" || true
+      EOT
+      environment   = { RULES = join("\n", formatlist("allow %s", var.allow), var.directives) }
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "chrony would stop serving time to the clients of these rules. Add their networks to allow, or set replace_existing = true.\n${self.stdout}"
+      }
+    }
+  }
+
   # Write the options first, because installing the package starts the daemon.
   step "options" {
     file {

@@ -49,3 +49,10 @@ variable "directives" {
   default     = []
   nullable    = false
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may stop serving time to the networks that an existing configuration allows. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

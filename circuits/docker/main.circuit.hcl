@@ -54,6 +54,25 @@ circuit "docker" {
     }
   }
 
+  # JSON has no comments, so the module recognises its own file by the compact format.
+  step "existing" {
+    when = !var.replace_existing
+    query {
+      run           = <<-EOT
+        ! grep -qs '^{.*"live-restore":[tf].*}$' /etc/docker/daemon.json || exit 0
+        grep -os '"[^"]*"\s*:' /etc/docker/daemon.json | tr -d ' \t:"' | grep -vxF "$KEYS" || true
+      EOT
+      environment   = { KEYS = join("\n", flatten(regexall("\"([^\"]*)\":", jsonencode(local.settings)))) }
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "The module would remove these keys from /etc/docker/daemon.json. Add them to settings, or set replace_existing = true.\n${self.stdout}"
+      }
+    }
+  }
+
   step "download_tools" {
     when = local.uses_vendor
     package {

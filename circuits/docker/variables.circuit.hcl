@@ -44,3 +44,10 @@ variable "settings" {
     error_message = "The settings must be an object without hosts, which conflicts with the option -H in docker.service."
   }
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may remove the keys that an existing daemon.json has. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

@@ -80,6 +80,22 @@ circuit "fail2ban" {
     }
   }
 
+  # A jail's own value takes precedence over the module's defaults, even if its file is read earlier.
+  module "overrides" {
+    source   = "conn3x//overrides"
+    path     = local.path
+    revision = step.jails.revision
+    settings = merge(
+      { "sshd/bantime" = var.ban_time, "sshd/findtime" = var.find_time, "sshd/maxretry" = var.max_retry },
+      [for name, jail in local.jails : { for key, value in merge({ enabled = "true" }, jail) : "${name}/${key}" => value if contains(["enabled", "bantime", "findtime", "maxretry"], key) }]...
+    )
+    files  = "echo ${local.path}; cd /etc/fail2ban && for file in jail.d/*.conf jail.local jail.d/*.local; do [ ! -e \"$file\" ] || echo \"$PWD/$file\"; done | grep -v defaults-debian"
+    in_use = <<-EOT
+      printf '%s/enabled=false\n' ${join(" ", keys(local.jails))}
+      fail2ban-client -d | tr -d "[]'," | awk '$1 == "add" { print $2 "/enabled=true" } $1 == "set" { print $2 "/" $3 "=" $4 }'
+    EOT
+  }
+
   step "service" {
     service {
       name    = "fail2ban"

@@ -57,9 +57,26 @@ listen ${name}
   timeout client ${service.timeout}
   timeout server ${service.timeout}
 %{if service.mode == "http"~}
+%{if service.check_host == null~}
   option httpchk GET ${service.check_path}
+%{else~}
+  option httpchk
+  http-check send meth GET uri ${service.check_path} ver HTTP/1.1 hdr Host ${service.check_host}${service.tls == null ? "" : " hdr X-Forwarded-For %[bc_src] hdr X-Forwarded-Proto https"}
+%{if can(regex("\\sssl\\b", join(" ", values(service.servers))))~}
+  default-server check-sni ${service.check_host} sni req.hdr(host),field(1,:)
+%{endif~}
+%{endif~}
+%{if length(var.trusted_proxies) == 0~}
   http-request set-header X-Forwarded-For %[src]
   http-request set-header X-Forwarded-Proto ${service.tls == null ? "http" : "https"}
+%{else~}
+  acl trusted_proxy src ${join(" ", var.trusted_proxies)}
+  http-request set-header X-Forwarded-Proto ${service.tls == null ? "http" : "https"} unless trusted_proxy { req.fhdr(X-Forwarded-Proto) -m str http https }
+%{for hop in [1, 2, 3]~}
+  http-request set-src req.hdr_ip(X-Forwarded-For,-${hop}) if trusted_proxy
+%{endfor~}
+  http-request set-header X-Forwarded-For %[src]
+%{endif~}
 %{if local.uses_acme && contains([80, 443], service.port)~}
   acl acme_challenge path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$
   http-request allow if acme_challenge

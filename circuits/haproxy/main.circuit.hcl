@@ -15,6 +15,24 @@ circuit "haproxy" {
     }
   }
 
+  step "existing" {
+    when = !var.replace_existing
+    query {
+      run           = <<-EOT
+        ! grep -qs 'Managed by Conn3x' /etc/haproxy/haproxy.cfg && [ -e /etc/haproxy/haproxy.cfg ] || exit 0
+        systemctl is-active --quiet haproxy || systemctl is-enabled --quiet haproxy || exit 0
+        awk -v declared=' ${join(" ", keys(var.services))} ' '$1 ~ /^(frontend|listen)$/ && !index(declared, " " $2 " ") { print $1, $2 }' /etc/haproxy/haproxy.cfg
+      EOT
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "HAProxy would stop serving these sections of /etc/haproxy/haproxy.cfg. Add each to services under its name, or set replace_existing = true.\n${self.stdout}"
+      }
+    }
+  }
+
   step "package" {
     package {
       name = "haproxy"
@@ -109,6 +127,28 @@ circuit "haproxy" {
       }
     }
 
+    # The previous process answers for a moment after a reload.
+    verify {
+      command { run = "sleep 1" }
+    }
+
+    dynamic "verify" {
+      for_each = local.has_working_server
+      content {
+        only_if_before = verify.value
+        wait_for {
+          command = <<-EOT
+            ${verify.value}
+            [ $? != 0 ] || exit 0
+            list_servers | awk -F, '$1 == "${verify.key}" { print $1 "/" $2, $18, $37, $38 }' >&2
+            echo "The service ${verify.key} worked before the reload, and now no server passes its health check. Correct servers, check_path or check_host, or keep a working server until the new ones are up." >&2
+            exit 1
+          EOT
+          timeout = 5 + local.check_seconds[verify.key]
+        }
+      }
+    }
+
     # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
     # private authority, or a placeholder until the first one is issued.
     dynamic "verify" {
@@ -122,6 +162,14 @@ circuit "haproxy" {
           timeout = 10
         }
       }
+    }
+  }
+
+  step "servers" {
+    depends_on = [handler.reload]
+    query {
+      run     = local.list_failing_services
+      warning = "Health checks are failing. Start the servers, or correct check_path. If a server has several sites or uses TLS, set check_host to the site's name. These services are affected:"
     }
   }
 }

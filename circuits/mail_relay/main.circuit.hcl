@@ -48,6 +48,22 @@ circuit "mail_relay" {
     }
   }
 
+  step "existing" {
+    when = !var.replace_existing
+    query {
+      run           = <<-EOT
+        grep -qs 'Managed by Conn3x' /etc/postfix/main.cf || ss -Hltnp 2>/dev/null | awk '/"(master|exim4)"/ && $4 !~ /^(127\.|\[::1\]|\[::ffff:127\.)/ { print $4 }'
+      EOT
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "The host would stop receiving mail on these addresses, because the module only sends mail. To replace the mail server, set replace_existing = true.\n${self.stdout}"
+      }
+    }
+  }
+
   # The files precede the package, whose own configuration would listen on all addresses.
   step "keep_configuration" {
     debconf {

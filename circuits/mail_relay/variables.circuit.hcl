@@ -85,3 +85,10 @@ variable "settings" {
     error_message = "A password in settings would be stored in the state. Use the user and password variables instead of smtp_sasl_password_maps."
   }
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may stop an existing mail server from receiving mail on its network addresses. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

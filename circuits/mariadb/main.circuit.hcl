@@ -1,4 +1,9 @@
 locals {
+  path = "/etc/mysql/mariadb.conf.d/90-conn3x.cnf"
+
+  # Debian's my.cnf includes the directories, so its own last lines take precedence.
+  option_files = "/etc/mysql/conf.d/*.cnf /etc/mysql/mariadb.conf.d/*.cnf /etc/mysql/my.cnf"
+
   addresses = [for address in var.listen : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
 
   # With local_infile, an SQL injection could read the files of the application's host.
@@ -32,6 +37,24 @@ circuit "mariadb" {
     }
   }
 
+  step "existing" {
+    when = !var.replace_existing && alltrue([for address in var.listen : can(regex("^-?(127\\.|::1$|localhost$)", address))])
+    query {
+      run           = <<-EOT
+        [ ! -e ${local.path} ] || exit 0
+        addresses=$(ss -Hltnp 2>/dev/null | awk '/"(mariadbd|mysqld)"/ && $4 !~ /^(127\.|\[::1\]|\[::ffff:127\.)/ { print $4 }')
+        [ -z "$addresses" ] || echo $addresses "($(grep -Els '^\s*bind.address' ${local.option_files} | tail -n 1 | grep . || echo by default))"
+      EOT
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "MariaDB would stop accepting connections on these addresses. Add them to listen, or set replace_existing = true.\n${self.stdout}"
+      }
+    }
+  }
+
   step "package" {
     package {
       name = "mariadb-server"
@@ -40,7 +63,7 @@ circuit "mariadb" {
 
   step "settings" {
     file {
-      path          = "/etc/mysql/mariadb.conf.d/90-conn3x.cnf"
+      path          = local.path
       content       = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         [mariadbd]
@@ -51,6 +74,15 @@ circuit "mariadb" {
       private_group = "mysql"
     }
     notify = [handler.restart]
+  }
+
+  module "overrides" {
+    source   = "conn3x//overrides"
+    path     = local.path
+    revision = step.settings.revision
+    settings = local.settings
+    files    = "LC_ALL=C; printf '%s\\n' ${local.option_files}"
+    in_use   = "my_print_defaults --mysqld | sed -E 's/^--//; /=/!s/$/=ON/; s/^(skip|disable)[-_](.*)=ON$/&\\n\\2=OFF/'"
   }
 
   # The service fails if it starts before the address of a tunnel or a bridge exists. The + lifts the unit's sandbox.

@@ -91,3 +91,10 @@ variable "databases" {
     error_message = "The owner of a database must be the name of a user that is defined in users."
   }
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may close the network addresses on which an existing server listens. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

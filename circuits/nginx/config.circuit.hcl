@@ -4,6 +4,12 @@ locals {
   ports         = setunion([for site in var.sites : site.port], local.tls_ports)
   default_ports = flatten([for site in var.sites : [site.port, try(site.tls.port, site.port)] if length(site.names) == 0])
 
+  has_proxies = length(var.trusted_proxies) > 0
+
+  # A balancer's health check has no Host header by default. Such a request goes to the site if its port has only one.
+  # Otherwise the status 203 shows that nginx runs, but that no site has answered.
+  shared_ports = [for port, sites in { for site in var.sites : site.port => site... } : tonumber(port) if length(sites) > 1]
+
   # The acme module writes its challenges to this directory.
   challenge_match      = "^~ /.well-known/acme-challenge/"
   challenge_directives = "root /var/lib/acme/webroot; auth_basic off; auth_request off; allow all;"
@@ -12,11 +18,16 @@ locals {
     site.php != null ? "try_files $uri $uri/ /index.php$is_args$args;" : site.proxy != null ? "proxy_pass ${site.proxy};" : ""
   ) }
 
+  redirects = { for name, site in var.sites : name => (
+    "return 301 https://$host${site.tls.port == 443 ? "" : ":${site.tls.port}"}$request_uri;"
+  ) if site.tls != null }
+
   listed_sites = { for name, site in var.sites : name => merge(site, {
     server_name = join(" ", coalescelist(site.names, ["_"]))
     default     = length(site.names) == 0 ? " default_server" : ""
+    no_name     = contains(concat(local.shared_ports, local.default_ports), site.port) ? "" : " \"\""
     locations = concat(site.ordered_locations, [for match, directives in merge(
-      site.tls == null ? { (local.challenge_match) = local.challenge_directives } : {},
+      site.tls == null || local.has_proxies ? { (local.challenge_match) = local.challenge_directives } : {},
       local.routes[name] == "" ? {} : { "/" = local.routes[name] },
       site.locations,
     ) : { match = match, directives = directives }])
@@ -78,6 +89,10 @@ http {
     ~*\.ph(p|ps|t|tml|ar)([^a-z]|$) 1;
   }
   proxy_http_version 1.1;
+%{if local.has_proxies~}
+
+  ${indent(2, trimspace(local.trust))}
+%{endif~}
 
   include /etc/nginx/conf.d/*.conf;
   ${indent(2, local.directives.http)}
@@ -94,6 +109,9 @@ http {
 ${local.reject_handshake~}
 %{endfor~}
     location ${local.challenge_match} { ${local.challenge_directives} }
+%{if !contains(local.tls_ports, port)~}
+    ${contains(local.shared_ports, port) ? "if ($http_host = \"\") { return 203; }" : "server_name _;"}
+%{endif~}
     location / { return 444; }
   }
 %{endfor~}
@@ -101,16 +119,21 @@ ${local.reject_handshake~}
 
   # ${name}
   server {
-    server_name ${site.server_name};
+    server_name ${site.server_name}${site.no_name};
 %{for address in local.addresses~}
     listen ${address}${site.port}${site.default};
 %{endfor~}
 %{if site.tls != null~}
+%{if local.has_proxies~}
+    if ($https_redirect = proxied) { return 301 https://$host$request_uri; }
+    if ($https_redirect = direct) { ${local.redirects[name]} }
+%{else~}
     location ${local.challenge_match} { ${local.challenge_directives} }
-    location / { return 301 https://$host${site.tls.port == 443 ? "" : ":${site.tls.port}"}$request_uri; }
+    location / { ${local.redirects[name]} }
   }
   server {
     server_name ${site.server_name};
+%{endif~}
 %{for address in local.addresses~}
     listen ${address}${site.tls.port} ssl http2${site.default};
 %{endfor~}
@@ -118,7 +141,10 @@ ${local.reject_handshake~}
     ssl_certificate_key "${site.tls.key}";
 %{endif~}
     access_log /var/log/nginx/${name}.access.log;
-    client_max_body_size ${site.max_body_size};
+    client_max_body_size ${coalesce(site.max_body_size, site.php == null ? "1m" : "8m")};
+%{for directive in lookup(local.backend_tls, name, [])~}
+    ${directive}
+%{endfor~}
 %{if local.directives["site ${name}"] != ""~}
     ${indent(4, local.directives["site ${name}"])}
 %{endif~}

@@ -22,7 +22,7 @@ locals {
           proxy_set_header Upgrade $http_upgrade;
           proxy_set_header Connection $connection_upgrade;
           proxy_set_header X-Forwarded-For $remote_addr;
-          proxy_set_header X-Forwarded-Proto $scheme;
+          proxy_set_header X-Forwarded-Proto ${local.has_proxies ? "$client_scheme" : "$scheme"};
           add_header X-Content-Type-Options "nosniff" always;
         EOT
       }
@@ -57,7 +57,7 @@ locals {
     { for match in regexall("(${local.list_directive})", text) : "${match[1]} ${lower(match[2])}" => match[0]... }
   ] }
   effective = { for id, block in local.blocks : id => merge(
-    { for key, lines in local.php_parameters : key => lines if block.runs_php },
+    { for key, lines in merge(local.php_parameters, local.client_parameters) : key => lines if block.runs_php },
     flatten([for one in concat(block.parents, [id]) : local.declared[one]])...
   ) }
   types = { for id, block in local.blocks : id => concat(

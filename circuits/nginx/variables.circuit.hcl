@@ -6,7 +6,7 @@ variable "sites" {
     root          = optional(string)
     proxy         = optional(string) # http://127.0.0.1:3000
     php           = optional(string) # the socket of a PHP-FPM pool, which runs the scripts in root
-    max_body_size = optional(string, "1m")
+    max_body_size = optional(string) # 1m, or PHP's own limit of 8m with php
     headers       = optional(map(string), {})
     locations     = optional(map(string), {}) # directives for each location: { "= /health" = "return 204;" }
     directives    = optional(list(string), [])
@@ -135,6 +135,18 @@ variable "http_directives" {
   nullable    = false
 }
 
+variable "trusted_proxies" {
+  description = "The addresses or networks of the proxies in front of nginx. The client's address and scheme are taken from their X-Forwarded-For and X-Forwarded-Proto headers. By default, no proxy is trusted."
+  type        = list(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for proxy in var.trusted_proxies : can(cidrhost(proxy, 0)) || can(cidrhost("${proxy}/32", 0))])
+    error_message = "Each entry in trusted_proxies must be an IP address or a network, such as 192.0.2.5 or 10.0.0.0/24."
+  }
+}
+
 variable "health_urls" {
   description = "URLs that must respond without an HTTP error within 10 seconds of a reload, or the previous files are restored. The requests go to nginx on the same host, whatever the name in the URL. Redirects are followed, and certificates are not verified."
   type        = list(string)
@@ -145,4 +157,11 @@ variable "health_urls" {
     condition     = alltrue([for url in var.health_urls : can(regex("^https?://[^\\s'/@]+(/[^\\s']*)?$", url))])
     error_message = "Each entry in health_urls must be a URL such as https://shop.example.org/health, without credentials, spaces or single quotes."
   }
+}
+
+variable "replace_existing" {
+  description = "Whether the first apply may stop serving the sites that the host already has. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
 }

@@ -45,6 +45,32 @@ circuit "php_fpm" {
     }
   }
 
+  # Debian's unchanged pool only counts if a web server uses it.
+  step "existing" {
+    when = !var.replace_existing
+    query {
+      run           = <<-EOT
+        cd /etc/php/${local.php}/fpm 2>/dev/null && ! grep -qs 'Managed by Conn3x' php-fpm.conf || exit 0
+        systemctl is-active --quiet php${local.php}-fpm || systemctl is-enabled --quiet php${local.php}-fpm || exit 0
+        for file in "$PWD/php-fpm.conf" $(sed -n 's/^\s*include\s*=\s*//p' php-fpm.conf); do
+          grep -qs '^\s*listen\s*=' "$file" || continue
+          if dpkg-query -W -f '$${Conffiles}' php${local.php}-fpm 2>/dev/null | grep -q " $(md5sum <"$file" | cut -c-32)"; then
+            grep -EqRs '^[^#]*/run/php/php(${local.php})?-fpm\.sock' /etc/nginx/nginx.conf /etc/nginx/conf.d /etc/nginx/snippets /etc/nginx/*-enabled \
+              /etc/apache2/apache2.conf /etc/apache2/*-enabled /etc/caddy /etc/lighttpd/conf-enabled || continue
+          fi
+          echo "$file"
+        done
+      EOT
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "PHP-FPM would stop the pools in these files. Add those that you need to pools, point their sites to the new sockets, and set replace_existing = true.\n${self.stdout}"
+      }
+    }
+  }
+
   # The package of an extension restarts PHP-FPM itself.
   step "packages" {
     package {
@@ -71,6 +97,15 @@ circuit "php_fpm" {
     }
     notify    = [handler.reload]
     on_remove = "keep"
+  }
+
+  module "overrides" {
+    source   = "conn3x//overrides"
+    path     = step.settings.path
+    revision = step.settings.revision
+    settings = local.settings
+    files    = "ls -d /etc/php/${local.php}/fpm/conf.d/*.ini"
+    in_use   = "php-fpm${local.php} -i | sed -n 's/ => \\(.*\\) => .*/=\\1/p'"
   }
 
   # All pools share one file, so that they are validated together and a removed pool can be restored.

@@ -67,3 +67,10 @@ variable "php_version" {
     error_message = "The value of php_version must be a major and a minor version, such as \"8.2\"."
   }
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may stop the pools that the host already has. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

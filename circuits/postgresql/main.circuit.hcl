@@ -17,18 +17,30 @@ locals {
 
   # Connect to the server's current port. After a port change, it differs from var.port until the server restarts.
   # Every plan runs a query, and the psql on the PATH is a Perl wrapper that takes longer than the query itself.
-  query = "${local.as_postgres} ${local.bin_directory}/psql -XAt -p \"$(${local.as_postgres} sed -n 4p ${local.data_directory}/postmaster.pid)\" -c"
+  query     = "${local.as_postgres} ${local.bin_directory}/psql -XAt -p \"$(${local.as_postgres} sed -n 4p ${local.data_directory}/postmaster.pid)\" -c"
+  own_query = replace(local.query, "${local.as_postgres} ", "")
 
   # PostgreSQL only warns about an address that does not exist yet, such as that of a tunnel or a bridge during the boot.
   addresses = [for address in var.listen : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
 
-  # This lists the module's settings to which a later file gives another value. ALTER SYSTEM writes the last file.
-  overridden = <<-EOT
-    SELECT DISTINCT lower(own.name) || ' in ' || other.sourcefile
+  path = "${local.config_directory}/conf.d/conn3x.conf"
+
+  # This lists the module's settings to which ALTER SYSTEM has given another value.
+  altered = <<-EOT
+    SELECT DISTINCT lower(own.name)
     FROM pg_file_settings own JOIN pg_file_settings other ON lower(other.name) = lower(own.name)
-    WHERE own.sourcefile = '${local.config_directory}/conf.d/conn3x.conf' AND other.seqno > own.seqno AND other.setting <> own.setting
+    WHERE own.sourcefile = '${local.path}' AND other.sourcefile LIKE '%/postgresql.auto.conf' AND other.setting <> own.setting
     ORDER BY 1
   EOT
+
+  access_rules = concat(
+    ["local all all peer", "local replication all peer", "host all all 127.0.0.1/32 scram-sha-256", "host all all ::1/128 scram-sha-256"],
+    [for rule in var.access : "${rule.tls ? "hostssl" : "host"} ${rule.database} ${rule.role} ${rule.from} scram-sha-256"],
+  )
+  debian_rules = concat(
+    ["local all postgres peer"],
+    [for rule in setproduct(["host all all", "host replication all"], ["127.0.0.1/32", "::1/128"], ["scram-sha-256", "md5"]) : join(" ", rule)],
+  )
 
   # This view reads the file, so it also reports errors in rules that the server has not loaded.
   access_errors = "${local.query} \"SELECT 'pg_hba.conf line ' || line_number || ': ' || error FROM pg_hba_file_rules WHERE type IS NULL\""
@@ -67,6 +79,30 @@ circuit "postgresql" {
     allow_findings = { "reliability/unguarded-command" = "This command is a read-only check. It runs again when major_version changes." }
   }
 
+  # The options of a rule are not printed, because they may include a password.
+  step "existing" {
+    when = !var.replace_existing
+    query {
+      run           = <<-EOT
+        [ -e ${local.config_directory}/pg_hba.conf ] || exit 0
+        ${local.as_postgres} awk '
+          /Managed by Conn3x/ { exit }
+          { sub(/#.*/, "") } NF { $1 = $1 }
+          NF && !index("\n" ENVIRON["RULES"] "\n", "\n" $0 "\n") { print "line " NR ":", $1, $2, $3, $4, ($1 == "local" ? "" : $5) }
+        ' ${local.config_directory}/pg_hba.conf
+      EOT
+      environment   = { RULES = join("\n", local.access_rules, local.debian_rules) }
+      cwd           = "/"
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "The module would remove these rules from ${local.config_directory}/pg_hba.conf. Add those that you need to access, and set replace_existing = true.\n${self.stdout}"
+      }
+    }
+  }
+
   step "package" {
     package {
       name = "postgresql-${var.major_version}"
@@ -76,7 +112,7 @@ circuit "postgresql" {
   # The validation runs as root, so it must not read postgresql.auto.conf from the real data directory.
   step "settings" {
     file {
-      path     = "${local.config_directory}/conf.d/conn3x.conf"
+      path     = local.path
       content  = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         listen_addresses = '${join(",", var.listen)}'
@@ -96,11 +132,7 @@ circuit "postgresql" {
       path    = "${local.config_directory}/pg_hba.conf"
       content = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
-        local all all peer
-        local replication all peer
-        host all all 127.0.0.1/32 scram-sha-256
-        host all all ::1/128 scram-sha-256
-        ${join("\n", [for rule in var.access : "${rule.tls ? "hostssl" : "host"} ${rule.database} ${rule.role} ${rule.from} scram-sha-256"])}
+        ${join("\n", local.access_rules)}${length(var.access) == 0 ? "\n" : ""}
       EOT
       owner   = "postgres"
       group   = "postgres"
@@ -132,20 +164,27 @@ circuit "postgresql" {
       name = "settings of ${local.unit}"
       cwd  = "/"
       # A new setting makes the step read the server again.
-      environment = { QUERY = local.overridden, SETTINGS = step.settings.revision }
+      environment = { QUERY = local.altered, SETTINGS = step.settings.revision }
       want        = "in effect"
       read        = <<-EOT
         [ -d ${local.data_directory} ] || exit 1
-        ${local.query} "$QUERY" 2>/dev/null | sed 's/ in / is overridden in /' | grep . || echo in effect
+        ${local.query} "$QUERY" 2>/dev/null | sed 's|$| is overridden in ${local.data_directory}/postgresql.auto.conf|' | grep . || echo in effect
       EOT
       update      = <<-EOT
-        ${local.query} "$QUERY" | while read -r name _ file; do
-          [ "$${file##*/}" = postgresql.auto.conf ] || { echo "$file overrides $name. Remove it from that file, or from settings." >&2; exit 1; }
-          ${local.query} "ALTER SYSTEM RESET $name" || exit
-        done
+        ${local.query} "$QUERY" | while read -r name; do ${local.query} "ALTER SYSTEM RESET $name" || exit; done
       EOT
     }
     notify = [handler.reload, handler.restart_if_needed]
+  }
+
+  module "other_files" {
+    source   = "conn3x//overrides"
+    path     = local.path
+    revision = step.settings.revision
+    settings = merge(local.settings, { listen_addresses = join(",", var.listen) })
+    user     = "postgres"
+    files    = "${local.own_query} \"SELECT sourcefile FROM pg_file_settings WHERE sourcefile NOT LIKE '%/postgresql.auto.conf' ORDER BY seqno\" | uniq"
+    in_use   = "${local.own_query} \"SELECT name || '=' || setting FROM pg_file_settings ORDER BY seqno\""
   }
 
   handler "reload" {

@@ -124,3 +124,10 @@ variable "databases" {
   default  = {}
   nullable = false
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may remove the access rules that an existing pg_hba.conf has. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

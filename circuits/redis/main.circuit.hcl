@@ -8,6 +8,16 @@ locals {
     appendonly       = var.append_only ? "yes" : "no"
   })
 
+  # Redis reports a size in bytes. It rewrites some other values too, so only these are compared with the ones in use.
+  size_units = { "" = 1, k = 1e3, m = 1e6, g = 1e9, kb = 1024, mb = pow(1024, 2), gb = pow(1024, 3) }
+  reported_settings = {
+    bind             = join(" ", var.listen)
+    port             = var.port
+    maxmemory        = regex("^\\d+", var.max_memory) * local.size_units[regex("[a-z]*$", lower(var.max_memory))]
+    maxmemory-policy = var.eviction
+    appendonly       = local.settings.appendonly
+  }
+
   secret_directives = ["masterauth", "tls-key-file-pass", "tls-client-key-file-pass"]
   secret_settings   = merge(var.secret_settings, { requirepass = var.password })
 
@@ -39,6 +49,22 @@ circuit "redis" {
       precondition {
         condition     = host.facts.os.family == "debian"
         error_message = "This module only supports Debian and Debian-based distributions."
+      }
+    }
+  }
+
+  step "existing" {
+    when = !var.replace_existing && alltrue([for address in var.listen : can(regex("^-?(127\\.|::1$|localhost$)", address))])
+    query {
+      run           = <<-EOT
+        [ -e /etc/redis/conn3x.conf ] || ss -Hltnp 2>/dev/null | awk '/"redis-server"/ && $4 !~ /^(127\.|\[::1\]|\[::ffff:127\.)/ { print $4 }'
+      EOT
+      known_in_plan = true
+    }
+    lifecycle {
+      postcondition {
+        condition     = self.skipped || self.stdout == ""
+        error_message = "Redis would stop accepting connections on these addresses. Add them to listen, or set replace_existing = true.\n${self.stdout}"
       }
     }
   }
@@ -181,6 +207,21 @@ circuit "redis" {
         timeout = 10
       }
     }
+  }
+
+  # CONFIG REWRITE appends settings to redis.conf, where they follow the module's block.
+  module "overrides" {
+    source     = "conn3x//overrides"
+    depends_on = [handler.restart]
+    path       = step.settings.path
+    revision   = "${step.settings.revision} ${step.include.revision}"
+    settings   = local.reported_settings
+    user       = "redis"
+    files      = <<-EOT
+      echo ${step.settings.path}
+      awk 'is_later && /^[ \t]*[^# \t]/ { print FILENAME; if ($1 == "include") print $2 } $2 == "${step.password.path}" { is_later = 1 }' /etc/redis/redis.conf
+    EOT
+    in_use     = "${local.client}for name in ${join(" ", keys(local.reported_settings))}; do client config get $name | paste -d= - -; done"
   }
 }
 

@@ -102,3 +102,10 @@ variable "secret_settings" {
     error_message = "The keys of secret_settings must be masterauth, tls-key-file-pass or tls-client-key-file-pass, and the values must not contain line breaks."
   }
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may close the network addresses on which an existing server listens. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

@@ -2,8 +2,9 @@ locals {
   files = "/etc/wireguard/${var.interface}"
   unit  = "wg-quick@${var.interface}"
 
-  # Joins the private key with the peers on the host. syncconf keeps the sessions of unchanged peers.
-  sync = "(echo \"[Interface]\"; sed s/^/PrivateKey=/ ${local.files}.key; cat ${local.files}.peers) | wg syncconf ${var.interface} /dev/stdin"
+  # Joins the private key with the peers on the host. syncconf keeps the sessions of unchanged peers. AppArmor's profile
+  # for wg-quick denies most programs, so only built-in commands of Bash read the files.
+  sync = "(echo \"[Interface]\"; echo \"PrivateKey=$(<${local.files}.key)\"; echo \"$(<${local.files}.peers)\") | wg syncconf ${var.interface} /dev/stdin"
 }
 
 # Each host controls the key that it reports. WireGuard rejects all peers if one key is invalid, and merges peers that
@@ -32,6 +33,8 @@ circuit "wireguard" {
       ${peer.endpoint == null ? "# No endpoint" : "Endpoint = ${peer.endpoint}\nPersistentKeepalive = 25"}
     EOT
     ]
+    found_peers = var.replace_existing ? [] : regexall("\\S+", step.existing.stdout)
+
     address  = lookup(var.addresses, host.name, var.address == null ? "" : var.address)
     endpoint = coalesce(lookup(var.endpoints, host.name, var.endpoint), host.address)
   }
@@ -114,7 +117,21 @@ circuit "wireguard" {
     }
   }
 
+  step "existing" {
+    when = !var.replace_existing
+    query {
+      run           = "grep -qs 'Managed by Conn3x' ${local.files}.conf || sed -n 's/^\\s*PublicKey\\s*=\\s*\\([^# ]*\\).*/\\1/ip' ${local.files}.conf 2>/dev/null || true"
+      known_in_plan = true
+    }
+  }
+
   step "peers" {
+    lifecycle {
+      precondition {
+        condition     = length(local.found_peers) == 0 ? true : length(setsubtract(local.found_peers, values(local.peers)[*].public_key)) == 0
+        error_message = "The interface ${var.interface} would lose the peers with these keys. Add them to peers, or set replace_existing = true.\n${join("\n", setsubtract(local.found_peers, values(local.peers)[*].public_key))}"
+      }
+    }
     file {
       path    = "${local.files}.peers"
       content = <<-EOT
@@ -148,7 +165,7 @@ circuit "wireguard" {
   step "reload_command" {
     file {
       path    = "/etc/systemd/system/${local.unit}.service.d/conn3x.conf"
-      content = "[Service]\nExecReload=\nExecReload=/usr/bin/env WG_ENDPOINT_RESOLUTION_RETRIES=2 sh -c '${local.sync}'\n"
+      content = "[Service]\nExecReload=\nExecReload=/usr/bin/env WG_ENDPOINT_RESOLUTION_RETRIES=2 bash -c '${local.sync}'\n"
     }
   }
 

@@ -103,3 +103,10 @@ variable "userspace" {
   default     = false
   nullable    = false
 }
+
+variable "replace_existing" {
+  description = "Whether the first apply may remove the peers that an existing interface has. By default, the plan fails and names them."
+  type        = bool
+  default     = false
+  nullable    = false
+}

@@ -49,7 +49,7 @@ test.each(modules)("the example in the README of conn3x//%s is clean", async (na
     .exec(readme)![0]
     .replace(/var\.\w*(?:password|passphrase|key|url)\b/g, "var.secret")
     .replace(
-      /var\.(?!secret)\w+|(?:module|host\.vars)\.[\w.]+|file\("[^"]*"\)|"[^"]*\.tar\.gz"/g,
+      /var\.(?!secret)\w+|(?:module|step|host\.vars)\.[\w.]+|file\("[^"]*"\)|"[^"]*\.tar\.gz"/g,
       "var.unknown",
     );
   expect(await lintCall(name, call)).toEqual([]);

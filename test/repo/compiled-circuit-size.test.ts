@@ -26,8 +26,8 @@ it("compiles the WordPress example without the code that its calls do not use", 
     .join("");
   expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
     {
-      "lines": 2343,
-      "tryCalls": 19,
+      "lines": 3208,
+      "tryCalls": 33,
     }
   `);
 });
@@ -39,8 +39,8 @@ it("compiles the production example without the settings that its hosts do not h
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
-      "rootLines": 707,
-      "tryCalls": 61,
+      "rootLines": 715,
+      "tryCalls": 72,
     }
   `);
   expect(root).not.toMatch(/bastion|conn3x_when/);

@@ -13,6 +13,12 @@ const container = `{ image = "localhost/web:1", networks = ["backend"], volumes 
 const firewall = (settings = "") =>
   `module "firewall" {\nsource = "conn3x//firewall"\non_remove = "delete"\n${settings}\n}\n`;
 
+/** Like the profile of current distributions, this one lets wg-quick start only the programs that it needs itself. */
+const wgQuickProfile = `profile wg-quick /usr/bin/wg-quick flags=(attach_disconnected) {
+capability, network, unix, signal, /{,**} rwm, /usr/bin/{readlink,stat,sort} ix, /usr/bin/{wg,ip} ux,
+}\n`;
+const peerKey = "cHVibGljLWtleS1vZi1hbi1vbGQtaW50ZXJmYWNlISA=";
+
 const steps = [
   step("volumes", "lvm", 'name = "data"', 'devices = ["/dev/lab/a"]', 'volumes = { files = "320M" }', erase),
   step("format", "filesystem", 'device = "/dev/data/files"', 'type = "xfs"', erase),
@@ -30,6 +36,12 @@ const steps = [
   step("blocked", "kernel_module", 'name = "nbd"', 'state = "blocked"'),
   step("limit", "sysctl", 'name = "net.netfilter.nf_conntrack_max"', 'value = "12345"'),
   step("confine", "apparmor_profile", 'name = "reader"', 'content = "profile reader {\\n/usr/** rm,\\n}\\n"'),
+  step("confine_wg", "apparmor_profile", 'name = "wg-quick"', `content = ${JSON.stringify(wgQuickProfile)}`),
+  `module "mesh" {
+source = "conn3x//wireguard"
+address = "10.8.0.1/24"
+peers = { laptop = { public_key = "${peerKey}", address = "10.8.0.2" } }
+}\n`,
   `module "containers" {
 source = "conn3x//container_host"
 networks = { backend = {} }
@@ -48,6 +60,8 @@ const effects = {
   "modprobe nbd || echo blocked": "blocked",
   "sysctl -n net.netfilter.nf_conntrack_max": "12345",
   "aa-exec -p reader -- busybox cat /etc/hostname 2>&1 | grep -o denied": "denied",
+  "grep wg-quick /sys/kernel/security/apparmor/profiles": "wg-quick (enforce)",
+  "systemctl reload wg-quick@wg0 && wg show wg0 peers": peerKey,
   "nft list table inet conn3x | grep -c 'drop$'": "1",
   [resolvesName]: "0",
   "systemctl is-system-running": "running",

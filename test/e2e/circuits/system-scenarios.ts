@@ -53,6 +53,11 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
     },
     removed: { "id alice; ls -d /home/alice": /no such user\n\/home\/alice$/ },
   },
+  overrides: {
+    packages: [],
+    works: { "apt-config dump Acquire::Retries": 'Acquire::Retries "5";' },
+    removed: { "apt-config dump Acquire::Retries": "" },
+  },
   firewall: {
     packages: ["nftables"],
     works: { [connectFromOutside(80)]: "open", [connectFromOutside(9100)]: /timed out/ },

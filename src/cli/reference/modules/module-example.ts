@@ -21,6 +21,11 @@ const exampleArguments: Readonly<Record<string, string>> = {
     'users = { shop = {} }\npasswords = { shop = var.password }\ndatabases = { shop = { owner = "shop" } }',
   nginx: 'sites = {\nblog = { root = "/var/www/html" }\n}',
   node_exporter: 'labels = { team = "shop" }',
+  overrides: `path = "/etc/apt/apt.conf.d/50-retries"
+    revision = "1"
+    settings = { "Acquire::Retries" = 5 }
+    files = "ls -d /etc/apt/apt.conf.d/*"
+    in_use = "apt-config dump --format '%f=%v%n'"`,
   patch: 'services = ["cron"]',
   php_fpm: 'extensions = ["mysql"]\npools = { shop = {} }',
   postgresql: `major_version = 15

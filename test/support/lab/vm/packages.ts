@@ -13,7 +13,7 @@ const packages = [
   "openssh-server sudo procps iproute2 tzdata ca-certificates busybox-static acl attr git curl",
   "e2fsprogs xfsprogs btrfs-progs dosfstools fdisk lvm2 thin-provisioning-tools",
   "apparmor selinux-basics selinux-policy-default policycoreutils-python-utils",
-  "nftables iptables ufw",
+  "nftables iptables ufw wireguard-tools",
   "podman crun netavark aardvark-dns catatonit docker.io docker-cli",
   // Rootless containers need these packages.
   "uidmap passt dbus-user-session libpam-systemd",

@@ -1,0 +1,3 @@
+import { defineStackTests } from "./stack-suite.ts";
+
+defineStackTests("apache");
