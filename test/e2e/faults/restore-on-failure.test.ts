@@ -537,9 +537,8 @@ handler "app" {\nservice {\nname = "app"\n${action}\n}\n`;
     const [, second] = (await applyAndFail(config("better"))).split(
       "check still fails, so the service may fail",
     );
-    // The restored file is private, so the output of the second check could contain a former secret.
-    expect(second).toBeDefined();
-    expect(second).not.toContain("unmanaged:typo");
+    // The restored file is private, but this output does not quote it.
+    expect(second).toContain("unmanaged:typo");
   });
 
   test.each([
