@@ -89,4 +89,23 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(takeLog()).toEqual(["reload", "test ! -e"]);
     },
   );
+
+  test("remembers that only_if_before succeeded until the handler is verified", async () => {
+    const { takeLog, apply } = setUp("embedded");
+    // The action creates the log, and thereby breaks the service.
+    const works = "test ! -e ${path.cwd}/log";
+    const block = (check: string) => `verify {\nonly_if_before = "${works}"\ncommand { run = "${check}" }\n}`;
+    await apply(circuit(block(works)), 1);
+    await apply(circuit(block(works)), 1);
+    await apply(circuit(block("true")));
+    await apply(circuit(block(works), "12"));
+    expect(takeLog()).toEqual(["reload", "reload", "reload", "reload"]);
+  });
+
+  test("fails before the action if only_if_before calls a missing program", async () => {
+    const { takeLog, apply } = setUp("embedded");
+    const block = 'verify {\nonly_if_before = "grpe ok"\ncommand { run = "true" }\n}';
+    expect(await apply(circuit(block), 1)).toMatch(/grpe.*not found/);
+    expect(takeLog()).toEqual([]);
+  });
 });

@@ -32,6 +32,7 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { createHandlerRestore, type HandlerRestore, type RestoringHandler } from "../restore/index.ts";
 import { precedesHandler } from "./deferred-start.ts";
+import { noVerification, selectVerification, type Verification } from "./verification.ts";
 
 /** The part of the response of a handler whose action did not have to run. */
 export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;
@@ -61,8 +62,7 @@ interface ActionOperations {
   readonly watch: readonly Operation[];
   /** Checks only that the service has not crashed. */
   readonly probe: readonly Operation[];
-  /** The `verify` blocks that apply to this run. */
-  readonly verification: readonly Operation[];
+  readonly verification: Verification;
   readonly isRestart: boolean;
   /** Whether a step has left the start of the service to this handler. */
   readonly mustStart: boolean;
@@ -133,7 +133,11 @@ export async function runAction(
       ? confirmAfterStep(change, settings, () => checkActVerify(writer), load !== undefined)
       : checkActVerify(writer);
   const skipReason = await changeHost([change], restore.onFailure(perform), service === undefined).finally(
-    () => channels?.close(),
+    async () => {
+      channels?.close();
+      if (restoring?.progress.outcome === "restored")
+        await findFault(handler, operations.verification.forget);
+    },
   );
   if (skipReason !== undefined) return skipped(skipReason);
   restore.recordSuccess(
@@ -159,9 +163,11 @@ async function decideAction(
     restoresFiles: restore.isEnabled,
     isRestart: mustStart || service?.isRestart,
   };
-  const verification = await listVerification(handler, !isJustStarted);
+  const verification = isFinal
+    ? noVerification
+    : await selectVerification(handler, kind, settings, !isJustStarted);
   const mayOverlap =
-    request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers();
+    request.onWatching !== undefined && verification.operations.length === 0 && !restore.affectsOthers();
   const { run, watch, load } = isJustStarted
     ? noOperations
     : buildOperations(handler, runRequest, mayOverlap);
@@ -175,7 +181,7 @@ async function decideAction(
     assertSafePaths(context, session, kind.schema, settings),
   ]);
   const probe = service ? kind.run({ ...runRequest, started: { ...service, isComplete: true } }) : [];
-  if (isReverted && (await findFault(handler, [...probe, ...verification])) === undefined)
+  if (isReverted && (await findFault(handler, [...probe, ...verification.operations])) === undefined)
     return skipped("the service already runs with the restored files");
   const skipReason = isJustStarted ? "the service was just started" : undefined;
   const isRestart = runRequest.isRestart ?? true;
@@ -277,29 +283,13 @@ async function verify(
   writer: HostWriter,
   { probe, verification }: ActionOperations,
 ): Promise<void> {
-  await performOperations(writer, verification, handler.progress).catch(async (error: unknown) => {
+  await performOperations(writer, verification.operations, handler.progress).catch(async (error: unknown) => {
     const failure = toDiagnostic(error);
     const crash = isConnectionFailure(failure) ? undefined : await findFault(handler, probe);
     const cause = crash ? `\n${crash.detail}` : "";
     const note = `\nThe handler's action succeeded, but its verification did not.${describeNextStep(handler.restore)}`;
     throw new InstanceFailure(appendDetail(failure, cause + note));
   });
-}
-
-/**
- * Runs the scripts of `only_if_before`, and returns the operations of the `verify` blocks that apply.
- *
- * @param willAct whether the action runs. Otherwise there is no earlier state to compare with.
- */
-async function listVerification(handler: ActionRun, willAct: boolean): Promise<readonly Operation[]> {
-  const { kind, settings, isFinal } = handler;
-  if (isFinal) return [];
-  const conditions = willAct ? (kind.listVerifyConditions?.(settings) ?? []) : [];
-  const met = new Set<string>();
-  for (const [condition, operations] of conditions) {
-    if ((await findFault(handler, operations)) === undefined) met.add(condition);
-  }
-  return kind.listChecks?.(settings, "verify", met) ?? [];
 }
 
 /** Performs operations that change nothing, and returns their failure, if any. */

@@ -65,8 +65,8 @@ export interface ActionKind extends ActionDefinition<SettingDeclarations>, Resou
     phase: "check" | "verify",
     metConditions?: ReadonlySet<string>,
   ) => readonly Operation[];
-  /** Returns each script of `only_if_before`, with the operations that run it. */
-  readonly listVerifyConditions?: (desired: PlainObject) => ReadonlyMap<string, readonly Operation[]>;
+  /** Returns the distinct scripts of `only_if_before`. */
+  readonly listVerifyConditions?: (desired: PlainObject) => readonly string[];
 }
 
 /** The resource type of a step that only reads its host. */

@@ -8,7 +8,6 @@ import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-
 import { type BlockSchema, bool, isConfigurable, string } from "../../values/schema/schema.ts";
 import { toObjectRequest, validateConfig } from "./hook-requests.ts";
 import type { ActionKind } from "./kind.ts";
-import type { Operation } from "./operation.ts";
 import { reservedSettingNames } from "./settings.ts";
 
 /** The settings of an action that describe when it runs or serve its deletion, and therefore do not apply to a check. */
@@ -93,18 +92,14 @@ export function withVerification(kind: ActionKind, checks: readonly ActionKind[]
     listChecks: (desired, phase, metConditions = new Set()) =>
       listChecks(desired, phase, checks)
         .filter(({ condition }) => condition === undefined || metConditions.has(condition))
-        .flatMap(({ action, settings }) => buildOperations(action, settings)),
-    listVerifyConditions(desired) {
-      const command = checks.find(({ name }) => name === "command")!;
-      const conditions = listChecks(desired, "verify", checks).flatMap(({ condition }) => condition ?? []);
-      const unset = Object.fromEntries(Object.keys(command.schema.attributes).map((name) => [name, null]));
-      return new Map(conditions.map((run) => [run, buildOperations(command, { ...unset, run })]));
-    },
+        .flatMap(({ action, settings }) =>
+          action.run({ ...toObjectRequest(action, settings), started: undefined }),
+        ),
+    listVerifyConditions: (desired) => [
+      ...new Set(listChecks(desired, "verify", checks).flatMap(({ condition }) => condition ?? [])),
+    ],
   };
 }
-
-const buildOperations = (action: ActionKind, settings: PlainObject): readonly Operation[] =>
-  action.run({ ...toObjectRequest(action, settings), started: undefined });
 
 const validateRestoreName = (config: PlainObject): readonly Diagnostic[] =>
   config.restore_on_failure === true && (config.restore_name ?? null) === null
