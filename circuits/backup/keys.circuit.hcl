@@ -3,7 +3,7 @@
 locals {
   password_file = "${local.directory}/password"
 
-  # This file exists while a rotation is unfinished. It lists the unlabelled keys that the previous password opened.
+  # This file exists while a rotation is unfinished. It lists the keys that the previous password opened.
   rotation_file = "${local.directory}/old-keys"
 
   key_functions = <<-EOT
@@ -47,7 +47,7 @@ locals {
       exit 1
     fi
     if [ -e ${local.password_file} ]; then
-      for id in $(echo "$keys" | awk '$4 !~ /^restic-/ { print $1 }'); do
+      for id in $(echo "$keys" | cut -d' ' -f1); do
         ! opens_key ${local.password_file} "$id" 2>/dev/null || old="$old $id"
       done
       echo "$old" >>${local.rotation_file}
@@ -56,23 +56,41 @@ locals {
     with_new_password add
   EOT
 
-  # Sets $old to the keys to remove, and $users to the other backups that have no key of their own and may need them.
+  # Sets $old to the keys that can be removed, and $kept to a description of those that other backups may still need. A backup
+  # without a key of its own may need any of them. Such backups are found by their snapshots, or by their wrapper on this host.
   find_old_keys = <<-EOT
     ${local.key_functions}
     [ -e ${local.rotation_file} ] || exit 0
     keys=$(list_keys ${local.password_file}) && snapshots=$(${local.restic} --no-lock snapshots --json) || exit "$on_error"
-    old=
+    old= kept=
     for id in $(echo "$keys" | cut -d' ' -f1); do
       { echo "$keys" | select_own; cat ${local.rotation_file}; } | grep -qwF "$id" || continue
-      opens_key ${local.password_file} "$id" || old="$old $id"
+      ! opens_key ${local.password_file} "$id" || continue
+      owner=$(echo "$keys" | awk -v id="$id" '$1 == id && $4 ~ /^restic-/ { print $3 " (" $4 ")" }')
+      case $owner in '' | "$host (${local.unit})") old="$old $id" ;; *) kept="$kept key $id of $owner." ;; esac
     done
-    users=$([ -z "$old" ] || { echo "$keys" | sed 's/^/key /'; printf '%s\n' "$snapshots" | awk '{ gsub(/[{]"time"/, "\n"); print }'; } | awk -v host="$host" -v old="$old " '
+    users=$([ -z "$old" ] || {
+      echo "$keys" | sed 's/^/key /'
+      grep -slxF "$(grep '^export RESTIC_REPOSITORY=' ${local.restic})" /usr/local/sbin/restic-* | sed 's|.*/|wrapper |'
+      printf '%s\n' "$snapshots" | awk '{ gsub(/[{]"time"/, "\n"); print }'
+    } | awk -v host="$host" -v old="$old " '
+      { user = "" }
       $1 == "key" && !index(old, " " $2 " ") { has_key[$4 " (" $5 ")"] = has_key[$4] = 1 }
+      $1 == "wrapper" { user = host " (" $2 ")" }
       $1 != "key" && match($0, /"hostname":"[^"]*/) {
         user = substr($0, RSTART + 12, RLENGTH - 12)
         if (match($0, /"tags":[[]("[^"]*",)*"restic-[^"]*/)) { tag = substr($0, RSTART, RLENGTH); sub(/.*"/, "", tag); user = user " (" tag ")" }
-        if (user != host && !has_key[user]) print user
-      }' | sort -u | paste -s -d, -)
+      }
+      user != "" && user != host && !has_key[user] { print user }' | sort -u | paste -s -d, -)
+    [ -z "$users" ] || kept="$kept key$old, used by $users." old=
+  EOT
+
+  # In a plan, the host still has the previous password.
+  has_no_old_keys = <<-EOT
+    on_error=1
+    printf %s "$PASSWORD" | cmp -s - ${local.password_file} || exit 1
+    ${local.find_old_keys}
+    [ -z "$old" ] && [ -n "$kept" ]
   EOT
 
   # Only the new password is in use by now, and restic refuses to remove the key that opened the repository. A removal
@@ -80,7 +98,6 @@ locals {
   remove_old_keys = <<-EOT
     on_error=1
     ${local.find_old_keys}
-    [ -z "$users" ] || exit 0
     ${local.restic} unlock
     for id in $old; do
       for attempt in 1 2 3 4 5; do
@@ -90,6 +107,6 @@ locals {
       echo "The new password is in use, but the old one still opens the repository. If a backup is running, apply again later. On append-only storage, run \"restic key remove $id\" with credentials that may delete." >&2
       exit 1
     done
-    rm ${local.rotation_file}
+    [ -n "$kept" ] || rm ${local.rotation_file}
   EOT
 }

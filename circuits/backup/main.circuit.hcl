@@ -155,18 +155,19 @@ circuit "backup" {
     description = "removes the keys of previous passwords"
 
     command {
-      run      = local.remove_old_keys
-      unless   = "on_error=1\n${local.find_old_keys}[ -n \"$users\" ]"
-      timeout  = 300
-      triggers = { key = step.new_key.revision, password = step.password.revision }
+      run                = local.remove_old_keys
+      unless             = local.has_no_old_keys
+      secret_environment = { PASSWORD = var.password }
+      timeout            = 300
+      triggers           = { key = step.new_key.revision, password = step.password.revision }
     }
   }
 
   step "shared_keys" {
     query {
-      run     = "on_error=0\n${local.find_old_keys}[ -z \"$users\" ] || echo \"key$old, used by $users\""
+      run     = "on_error=0\n${local.find_old_keys}echo $kept"
       timeout = 120
-      warning = "A previous password still opens the backups, because other backups in the repository may need its key. Apply the new password to them. If they no longer exist, run \"${local.unit} key remove ID\". This concerns"
+      warning = "A previous password still opens the backups, because other backups in the repository may need its key. Apply the new password to them. If they no longer exist or were renamed, run \"${local.unit} key remove ID\". This concerns"
     }
   }
 }

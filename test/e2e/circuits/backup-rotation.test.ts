@@ -86,7 +86,9 @@ chmod +x /usr/local/bin/restic`);
     // The other host rotates, which gives it a key of its own.
     await must(`echo "${toPassword("new")}" |
       restic-a key add --host other --user restic-backup --new-password-file /dev/stdin`);
-    expect(await project.apply()).not.toContain("Warning:");
+    expect((await project.apply()).replace(/[\s│]+/g, " ")).toMatch(
+      /concerns key \w+ of web1 \(restic-b\)\.(?! key)/,
+    );
     await must("restic-a snapshots; restic-b snapshots");
 
     configure("new", "new");
