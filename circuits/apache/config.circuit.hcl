@@ -2,7 +2,10 @@ locals {
   ports = setunion([for site in var.sites : site.port], [for site in var.sites : site.tls.port if site.tls != null])
 
   has_proxies = length(var.trusted_proxies) > 0
-  is_proxied  = join(" || ", [for proxy in var.trusted_proxies : "%%{CONN_REMOTE_ADDR} -ipmatch '${proxy}'"])
+
+  # Apache rejects the prefix length 0.
+  proxies    = flatten([for proxy in var.trusted_proxies : endswith(proxy, "/0") ? cidrsubnets(proxy, 1, 1) : [proxy]])
+  is_proxied = join(" || ", [for proxy in local.proxies : "%%{CONN_REMOTE_ADDR} -ipmatch '${proxy}'"])
 
   modules = distinct(concat(
     ["headers", "rewrite"],
@@ -96,7 +99,7 @@ Alias /.well-known/acme-challenge/ /var/lib/acme/webroot/.well-known/acme-challe
 %{if local.has_proxies~}
 
 RemoteIPHeader X-Forwarded-For
-RemoteIPInternalProxy ${join(" ", var.trusted_proxies)}
+RemoteIPInternalProxy ${join(" ", local.proxies)}
 SetEnvIfExpr "(${local.is_proxied}) && req_novary('X-Forwarded-Proto') =~ /^(https?)$/" FORWARDED_SCHEME=$1
 SetEnvIf FORWARDED_SCHEME ^https$ HTTPS=on
 
@@ -180,10 +183,12 @@ Header edit Location ^http: https: "expr=reqenv('FORWARDED_SCHEME') == 'https' &
     </If>
   </FilesMatch>
   # PHP caches the targets of links, so it would keep running the previous release after a link in the root has moved.
+  # The loop runs in the background, so that a reload does not end it while the previous workers still need it.
   RewriteEngine on
-  RewriteMap real_path "prg:/bin/sh -c 'while read -r path; do cd -P -- \"$path\" 2>/dev/null && pwd || echo NULL; done'" www-data
+  RewriteMap real_path "prg:/bin/sh -c 'exec 3<&0; while read -r path; do cd -P -- \"$path\" 2>/dev/null && pwd || echo NULL; done <&3 &'" www-data
   RewriteRule ^ - "[E=REAL_ROOT:$${real_path:${site.root}}]"
   ProxyFCGISetEnvIf "-n reqenv('REAL_ROOT') && reqenv('SCRIPT_FILENAME') =~ m#^(proxy:fcgi://[^/]*/?|)\Q${trimsuffix(site.root, "/")}\E(/.*)#" SCRIPT_FILENAME "$1%%{reqenv:REAL_ROOT}$2"
+  ProxyFCGISetEnvIf "-n reqenv('REAL_ROOT')" DOCUMENT_ROOT "%%{reqenv:REAL_ROOT}"
 %{if local.has_proxies~}
   ProxyFCGISetEnvIf "reqenv('FORWARDED_SCHEME') == 'https'" REQUEST_SCHEME https
   ProxyFCGISetEnvIf "reqenv('FORWARDED_SCHEME') == 'https' && req_novary('Host') !~ /:[0-9]+$/" SERVER_PORT 443

@@ -5,7 +5,7 @@ locals {
     "printf 'HEAD / HTTP/1.0\\r\\nHost: %s\\r\\nUser-Agent: conn3x\\r\\n\\r\\n' | timeout 5 %s 2>/dev/null | sed -n 1p",
     local.probe_names[name],
     site.tls == null ? "bash -c 'exec 3<>/dev/tcp/127.0.0.1/${site.port} && cat >&3 && cat <&3'" : "openssl s_client -quiet -connect 127.0.0.1:${site.tls.port} -servername ${local.probe_names[name]}",
-  ) if(site.proxy != null || site.php != null) && local.probe_names[name] != "" && !strcontains(join(" ", site.directives), "503") }
+  ) if(site.proxy != null || site.php != null) && local.probe_names[name] != "" }
 
   probe_names = { for name, site in var.sites : name => try([for one in coalescelist(site.names, ["localhost"]) : one if can(regex("^\\w[\\w.-]*$", one))][0], "") }
 }
@@ -38,6 +38,10 @@ circuit "apache" {
           fi
           realpath -s "$file"
         done
+        # These files stay loaded, but ports.conf does not.
+        for port in $(sed -n 's/^\s*Listen\s\+\(\S*:\)\?\([0-9]*\).*/\2/ip' ports.conf | grep -Evx '${join("|", local.ports)}' | sort -u); do
+          grep -Eils "^\s*<VirtualHost\s.*:$port\b" "$PWD"/conf-enabled/*.conf | sed "s/$/ (port $port)/"
+        done
       EOT
       environment   = { SERVES_DEFAULT_ROOT = anytrue([for site in var.sites : can(regex("^/var/www/html/?$", site.root))]) }
       known_in_plan = true
@@ -59,7 +63,7 @@ circuit "apache" {
   }
 
   step "health_client" {
-    for_each = toset(length(var.health_urls) > 0 ? ["curl"] : [])
+    for_each = setunion(length(var.health_urls) > 0 ? ["curl"] : [], [for name in keys(local.probes) : "openssl" if var.sites[name].tls != null])
     package {
       name = each.key
     }
@@ -131,7 +135,10 @@ circuit "apache" {
         only_if_before = "${verify.value} | grep -q ' [1-4][0-9][0-9]' && [ -s /var/log/apache2/${verify.key}.access.log ]"
         wait_for {
           command = <<-EOT
+            logged=$(wc -c </var/log/apache2/error.log)
             status=$(${verify.value} | grep -o ' 50[234]') || exit 0
+            # A maintenance page has the same status as an unreachable backend, but logs no error.
+            tail -c "+$((logged + 1))" /var/log/apache2/error.log | grep -q '\[proxy[a-z_]*:error\]' || exit 0
             echo "The site ${verify.key} worked before the reload, and now returns$status. Correct its backend, or start the backend before this module." >&2
             exit 1
           EOT

@@ -80,6 +80,15 @@ circuit "fail2ban" {
     }
   }
 
+  step "service" {
+    service {
+      name    = "fail2ban"
+      running = true
+      enabled = true
+    }
+    on_remove = "delete"
+  }
+
   # A jail's own value takes precedence over the module's defaults, even if its file is read earlier.
   module "overrides" {
     source   = "conn3x//overrides"
@@ -94,15 +103,6 @@ circuit "fail2ban" {
       printf '%s/enabled=false\n' ${join(" ", keys(local.jails))}
       fail2ban-client -d | tr -d "[]'," | awk '$1 == "add" { print $2 "/enabled=true" } $1 == "set" { print $2 "/" $3 "=" $4 }'
     EOT
-  }
-
-  step "service" {
-    service {
-      name    = "fail2ban"
-      running = true
-      enabled = true
-    }
-    on_remove = "delete"
   }
 
   # A reload does not apply a changed ban action. A restart restores the bans from fail2ban's database.

@@ -8,12 +8,10 @@ locals {
     }
   EOT
 
-  # The status cannot be used, because each server counts as up after a reload until it has been checked.
-  has_working_server = { for name, service in var.services : name => <<-EOT
-    ${local.list_servers}
-    list_servers | awk -F, '$1 == "${name}" && $18 !~ /MAINT|DRAIN/ && $37 ~ /OK/ { works = 1 } END { exit !works }'
-  EOT
-  if length(service.servers) > 0 }
+  # After a reload, a server has a status such as "UP 1/3" until it has been checked.
+  has_working_server = { for name, service in var.services : name => (
+    "/usr/local/sbin/haproxy-server status | grep -q '^${name}/.* UP$'"
+  ) if anytrue([for server in service.servers : !can(regex("\\sdisabled\\b", server))]) }
 
   # A number without a unit means milliseconds.
   check_seconds = { for name, service in var.services : name => try(
@@ -27,8 +25,8 @@ locals {
     list_servers | awk -F, -v with_path=' ${join(" ", [for name, service in var.services : name if service.check_path != "/" && service.check_host == null])} ' '
       { sub(/^\* /, "", $37) }
       $18 ~ /^UP/ && $38 == 203 && index(with_path, " " $1 " ") { problem[$1] = "the check does not reach a site"; next }
-      $18 ~ /^UP|no check/ { works[$1] = 1 }
+      $18 ~ /^UP|no check/ || $18 ~ /^DOWN/ && $37 ~ /OK/ { works[$1] = 1 }
       $18 ~ /^DOWN/ && ($24 > 60 || $37 !~ /^L4|TOUT/ && $38 !~ /^5/) { problem[$1] = "no server is up, " $37 ($38 ? " " $38 : "") }
-      END { for (name in problem) if (!works[name]) print name " (" problem[name] ")" }' | sort
+      END { for (name in problem) if (!works[name]) print name " (" problem[name] ")" }' | sort | paste -s -d' ' -
   EOT
 }

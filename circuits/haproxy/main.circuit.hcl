@@ -21,14 +21,22 @@ circuit "haproxy" {
       run           = <<-EOT
         ! grep -qs 'Managed by Conn3x' /etc/haproxy/haproxy.cfg && [ -e /etc/haproxy/haproxy.cfg ] || exit 0
         systemctl is-active --quiet haproxy || systemctl is-enabled --quiet haproxy || exit 0
-        awk -v declared=' ${join(" ", keys(var.services))} ' '$1 ~ /^(frontend|listen)$/ && !index(declared, " " $2 " ") { print $1, $2 }' /etc/haproxy/haproxy.cfg
+        awk -v declared=' ${join(" ", [for name, service in var.services : "${name} ${name}:${service.port}"])} ' '
+          /^[ \t]*(global|defaults|backend|frontend|listen|peers)([ \t]|$)/ { type = $1; name = $2; is_declared = index(declared, " " name " ") }
+          $1 ~ /^(frontend|listen)$/ && !is_declared { print type, name }
+          $1 == "bind" && is_declared {
+            for (i = split($2, addresses, ","); i > 0; i--) {
+              port = addresses[i]; sub(/.*:/, "", port)
+              if (!index(declared, " " name ":" port " ")) print type, name, "on", addresses[i]
+            }
+          }' /etc/haproxy/haproxy.cfg
       EOT
       known_in_plan = true
     }
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "HAProxy would stop serving these sections of /etc/haproxy/haproxy.cfg. Add each to services under its name, or set replace_existing = true.\n${self.stdout}"
+        error_message = "HAProxy would stop serving these sections of /etc/haproxy/haproxy.cfg. Add each to services with its name and port, or set replace_existing = true.\n${self.stdout}"
       }
     }
   }
@@ -138,10 +146,9 @@ circuit "haproxy" {
         only_if_before = verify.value
         wait_for {
           command = <<-EOT
-            ${verify.value}
-            [ $? != 0 ] || exit 0
-            list_servers | awk -F, '$1 == "${verify.key}" { print $1 "/" $2, $18, $37, $38 }' >&2
-            echo "The service ${verify.key} worked before the reload, and now no server passes its health check. Correct servers, check_path or check_host, or keep a working server until the new ones are up." >&2
+            ! ${verify.value} || exit 0
+            /usr/local/sbin/haproxy-server status | grep '^${verify.key}/' >&2
+            echo "The service ${verify.key} worked before the reload, and now no server passes its health check. Correct servers, check_path or check_host, or keep a working server until the new ones are up. To take the service down, give each server the option disabled." >&2
             exit 1
           EOT
           timeout = 5 + local.check_seconds[verify.key]

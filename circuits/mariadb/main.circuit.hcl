@@ -1,4 +1,11 @@
 locals {
+  # These sockets of an existing server stay open, or belong to the package's own configuration.
+  kept_sockets = join("\n", ["127.0.0.1:3306", "[::1]:3306"], [
+    for address in concat(["127.0.0.1", "::1"], var.listen) : (
+      can(regex("^-?(\\*|0\\.0\\.0\\.0|::\\*?)$", address)) ? "*:${var.port}" : "${replace(trimprefix(address, "-"), "/.*:.*/", "[$0]")}:${var.port}"
+    )
+  ])
+
   path = "/etc/mysql/mariadb.conf.d/90-conn3x.cnf"
 
   # Debian's my.cnf includes the directories, so its own last lines take precedence.
@@ -38,19 +45,20 @@ circuit "mariadb" {
   }
 
   step "existing" {
-    when = !var.replace_existing && alltrue([for address in var.listen : can(regex("^-?(127\\.|::1$|localhost$)", address))])
+    when = !var.replace_existing
     query {
       run           = <<-EOT
         [ ! -e ${local.path} ] || exit 0
-        addresses=$(ss -Hltnp 2>/dev/null | awk '/"(mariadbd|mysqld)"/ && $4 !~ /^(127\.|\[::1\]|\[::ffff:127\.)/ { print $4 }')
-        [ -z "$addresses" ] || echo $addresses "($(grep -Els '^\s*bind.address' ${local.option_files} | tail -n 1 | grep . || echo by default))"
+        addresses=$(ss -Hltnp 2>/dev/null | awk 'BEGIN { kept = "\n" ENVIRON["KEPT"] "\n" } /"(mariadbd|mysqld)"/ { any = $4; sub(/.*:/, "*:", any); if (!index(kept, "\n" $4 "\n") && !index(kept, "\n" any "\n")) print $4 }')
+        [ -z "$addresses" ] || echo $addresses "($(grep -Els '^\s*(bind.address|port)\b' ${local.option_files} | tail -n 1 | grep . || echo by default))"
       EOT
+      environment   = { KEPT = local.kept_sockets }
       known_in_plan = true
     }
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "MariaDB would stop accepting connections on these addresses. Add them to listen, or set replace_existing = true.\n${self.stdout}"
+        error_message = "MariaDB would stop accepting connections on these addresses. Declare them in listen and port, or set replace_existing = true.\n${self.stdout}"
       }
     }
   }
@@ -76,15 +84,6 @@ circuit "mariadb" {
     notify = [handler.restart]
   }
 
-  module "overrides" {
-    source   = "conn3x//overrides"
-    path     = local.path
-    revision = step.settings.revision
-    settings = local.settings
-    files    = "LC_ALL=C; printf '%s\\n' ${local.option_files}"
-    in_use   = "my_print_defaults --mysqld | sed -E 's/^--//; /=/!s/$/=ON/; s/^(skip|disable)[-_](.*)=ON$/&\\n\\2=OFF/'"
-  }
-
   # The service fails if it starts before the address of a tunnel or a bridge exists. The + lifts the unit's sandbox.
   step "wait_at_boot" {
     when = length(local.addresses) > 0
@@ -104,6 +103,15 @@ circuit "mariadb" {
       running = true
       enabled = true
     }
+  }
+
+  module "overrides" {
+    source   = "conn3x//overrides"
+    path     = local.path
+    revision = step.settings.revision
+    settings = local.settings
+    files    = "LC_ALL=C; printf '%s\\n' ${local.option_files}"
+    in_use   = "my_print_defaults --mysqld | sed -E 's/^--//; /=/!s/$/=ON/; s/^(skip|disable)[-_](.*)=ON$/&\\n\\2=OFF/'"
   }
 
   handler "restart" {

@@ -93,7 +93,7 @@ variable "databases" {
 }
 
 variable "replace_existing" {
-  description = "Whether the first apply may close the network addresses on which an existing server listens. By default, the plan fails and names them."
+  description = "Whether the first apply may close the addresses on which an existing server listens. By default, the plan fails and names them."
   type        = bool
   default     = false
   nullable    = false

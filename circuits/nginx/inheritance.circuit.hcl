@@ -46,6 +46,7 @@ locals {
 
   php_parameters = {
     "fastcgi_param script_filename" = ["fastcgi_param SCRIPT_FILENAME $realpath_root$fastcgi_script_name;"]
+    "fastcgi_param document_root"   = ["fastcgi_param DOCUMENT_ROOT $realpath_root;"]
     "fastcgi_param path_info"       = ["fastcgi_param PATH_INFO $php_path_info if_not_empty;"]
     "fastcgi_param http_proxy"      = ["fastcgi_param HTTP_PROXY \"\";"]
   }

@@ -63,7 +63,7 @@ circuit "nginx" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "nginx would stop serving the sites in these files. To keep a site that has a server_name, include its file in http_directives. To replace the sites with those in sites, set replace_existing = true.\n${self.stdout}"
+        error_message = "nginx would stop serving the sites in these files. To keep a site, give it a server_name and include its file in http_directives. To drop it, delete the file or its link, or set replace_existing = true.\n${self.stdout}"
       }
     }
   }
@@ -77,7 +77,7 @@ circuit "nginx" {
   }
 
   step "health_client" {
-    for_each = toset(length(var.health_urls) > 0 ? ["curl"] : [])
+    for_each = setunion(length(var.health_urls) > 0 ? ["curl"] : [], [for name in keys(local.probes) : "openssl" if var.sites[name].tls != null])
     package {
       name = each.key
     }

@@ -3,8 +3,15 @@ locals {
   # the name. The values are not printed, because they may be secrets.
   compare = <<-EOT
     function normalise(name) { name = tolower(name); gsub(/-/, "_", name); sub(/^loose_/, "", name); return name }
-    function unquote(value) { gsub(/^["']|["']$/, "", value); return value }
-    { type = $1; sub(/^[^ ]* /, ""); name = $0; sub(/=.*/, "", name); value = unquote(substr($0, length(name) + 2)) }
+    function canonicalise(value) {
+      gsub(/^["']|["']$/, "", value)
+      value = tolower(value)
+      if (value ~ /^(on|true|yes)$/) return 1
+      if (value ~ /^(off|false|no)$/) return 0
+      if (match(value, /[kmgt]b?$/) && substr(value, 1, RSTART - 1) ~ /^[0-9]+ ?$/) return sprintf("%.0f", value * 1024 ^ index("kmgt", substr(value, RSTART, 1)))
+      return value
+    }
+    { type = $1; sub(/^[^ ]* /, ""); name = $0; sub(/=.*/, "", name); value = canonicalise(substr($0, length(name) + 2)) }
     type == "declared" { names[++count] = name; declared[name] = value }
     type == "used" { used[normalise(name)] = value }
     type == "file" { file = $0 }
@@ -12,14 +19,15 @@ locals {
     END {
       for (i = 1; i <= count; i++) {
         key = normalise(names[i])
-        if (!(key in used) || used[key] == declared[names[i]]) continue
+        if (!(key in used) || used[key] "" == declared[names[i]] "") continue
         sub(/.*\//, "", key)
-        if (key in set_in) print names[i] " is overridden in " set_in[key]
+        if (key in set_in) print names[i] " is overridden in " set_in[key] "."
       }
     }
   EOT
 
   list_overrides = <<-EOT
+    [ -e "$DROP_IN" ] || exit 0
     later=$(sh -c "$FILES" 2>/dev/null | awk 'is_later && $0 != ENVIRON["DROP_IN"]; $0 == ENVIRON["DROP_IN"] { is_later = 1 }')
     [ -z "$later" ] || {
       printf '%s\n' "$SETTINGS" | sed 's/^/declared /'
@@ -32,14 +40,14 @@ locals {
   EOT
 
   # The user may not exist before the program is installed. The new session keeps that user away from root's terminal.
-  run = "${var.user == "root" ? "" : "setsid -w runuser -u ${var.user} -- "}sh -c \"$LIST\""
+  as_user = var.user == "root" ? "" : "[ ! -e \"$DROP_IN\" ] || setsid -w runuser -u ${var.user} -- "
 }
 
 circuit "overrides" {
-  step "settings" {
-    custom {
-      name = "settings in ${var.path}"
-      cwd  = "/"
+  step "compare" {
+    query {
+      run = "${local.as_user}sh -c \"$LIST\""
+      cwd = "/"
       environment = {
         DROP_IN  = var.path
         REVISION = var.revision
@@ -49,12 +57,14 @@ circuit "overrides" {
         LIST     = local.list_overrides
         COMPARE  = local.compare
       }
-      want   = "in effect"
-      read   = "[ -e \"$DROP_IN\" ] || exit 1\n${local.run} | grep . || echo in effect"
-      update = <<-EOT
-        printf '%s\n' "$CONN3X_PRESENT" "Remove each setting from that file, or declare the same value." >&2
-        exit 1
-      EOT
+      known_in_plan = true
+    }
+  }
+
+  step "none" {
+    assert {
+      condition = step.compare.stdout == ""
+      message   = "${join(" ", regexall(".+", step.compare.stdout))} Declare the same value, or remove the setting from that file and restart the service."
     }
   }
 }

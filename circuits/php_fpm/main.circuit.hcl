@@ -99,15 +99,6 @@ circuit "php_fpm" {
     on_remove = "keep"
   }
 
-  module "overrides" {
-    source   = "conn3x//overrides"
-    path     = step.settings.path
-    revision = step.settings.revision
-    settings = local.settings
-    files    = "ls -d /etc/php/${local.php}/fpm/conf.d/*.ini"
-    in_use   = "php-fpm${local.php} -i | sed -n 's/ => \\(.*\\) => .*/=\\1/p'"
-  }
-
   # All pools share one file, so that they are validated together and a removed pool can be restored.
   step "pools" {
     file {
@@ -144,6 +135,15 @@ EOT
       enabled = true
     }
     on_remove = "delete"
+  }
+
+  module "overrides" {
+    source   = "conn3x//overrides"
+    path     = step.settings.path
+    revision = step.settings.revision
+    settings = local.settings
+    files    = "ls -d /etc/php/${local.php}/fpm/conf.d/*.ini"
+    in_use   = "php-fpm${local.php} -i | sed -n 's/ => \\(.*\\) => .*/=\\1/p'"
   }
 
   handler "reload" {

@@ -1,4 +1,11 @@
 locals {
+  # These sockets of an existing server stay open, or belong to the package's own configuration.
+  kept_sockets = join("\n", ["127.0.0.1:5432", "[::1]:5432"], [
+    for address in concat(["127.0.0.1", "::1"], var.listen) : (
+      can(regex("^-?(\\*|0\\.0\\.0\\.0|::\\*?)$", address)) ? "*:${var.port}" : "${replace(trimprefix(address, "-"), "/.*:.*/", "[$0]")}:${var.port}"
+    )
+  ])
+
   unit              = "postgresql@${var.major_version}-main"
   config_directory  = "/etc/postgresql/${var.major_version}/main"
   data_directory    = "/var/lib/postgresql/${var.major_version}/main"
@@ -85,20 +92,22 @@ circuit "postgresql" {
     query {
       run           = <<-EOT
         [ -e ${local.config_directory}/pg_hba.conf ] || exit 0
+        ! ${local.as_postgres} grep -q 'Managed by Conn3x' ${local.config_directory}/pg_hba.conf || exit 0
+        server=$(systemctl show --value -p MainPID ${local.unit})
+        ss -Hltnp 2>/dev/null | awk -v server="$server" 'BEGIN { kept = "\n" ENVIRON["KEPT"] "\n" } index($0, "pid=" server ",") { any = $4; sub(/.*:/, "*:", any); if (!index(kept, "\n" $4 "\n") && !index(kept, "\n" any "\n")) print $4 }'
         ${local.as_postgres} awk '
-          /Managed by Conn3x/ { exit }
           { sub(/#.*/, "") } NF { $1 = $1 }
-          NF && !index("\n" ENVIRON["RULES"] "\n", "\n" $0 "\n") { print "line " NR ":", $1, $2, $3, $4, ($1 == "local" ? "" : $5) }
+          NF && !index("\n" ENVIRON["RULES"] "\n", "\n" $0 "\n") { print "pg_hba.conf line " NR ":", $1, $2, $3, $4, ($1 == "local" ? "" : $5) }
         ' ${local.config_directory}/pg_hba.conf
       EOT
-      environment   = { RULES = join("\n", local.access_rules, local.debian_rules) }
+      environment   = { RULES = join("\n", local.access_rules, local.debian_rules), KEPT = local.kept_sockets }
       cwd           = "/"
       known_in_plan = true
     }
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "The module would remove these rules from ${local.config_directory}/pg_hba.conf. Add those that you need to access, and set replace_existing = true.\n${self.stdout}"
+        error_message = "PostgreSQL would stop accepting connections on these addresses, or by these rules. Declare them in the variables listen, port and access, or set replace_existing = true.\n${self.stdout}"
       }
     }
   }

@@ -126,7 +126,7 @@ variable "databases" {
 }
 
 variable "replace_existing" {
-  description = "Whether the first apply may remove the access rules that an existing pg_hba.conf has. By default, the plan fails and names them."
+  description = "Whether the first apply may remove the addresses and access rules that an existing server has. By default, the plan fails and names them."
   type        = bool
   default     = false
   nullable    = false

@@ -1,4 +1,11 @@
 locals {
+  # These sockets of an existing server stay open, or belong to the package's own configuration.
+  kept_sockets = join("\n", ["127.0.0.1:6379", "[::1]:6379"], [
+    for address in concat(["127.0.0.1", "::1"], var.listen) : (
+      can(regex("^-?(\\*|0\\.0\\.0\\.0|::\\*?)$", address)) ? "*:${var.port}" : "${replace(trimprefix(address, "-"), "/.*:.*/", "[$0]")}:${var.port}"
+    )
+  ])
+
   addresses = [for address in var.listen : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
 
   settings = merge({ protected-mode = "yes" }, var.settings, {
@@ -8,15 +15,7 @@ locals {
     appendonly       = var.append_only ? "yes" : "no"
   })
 
-  # Redis reports a size in bytes. It rewrites some other values too, so only these are compared with the ones in use.
-  size_units = { "" = 1, k = 1e3, m = 1e6, g = 1e9, kb = 1024, mb = pow(1024, 2), gb = pow(1024, 3) }
-  reported_settings = {
-    bind             = join(" ", var.listen)
-    port             = var.port
-    maxmemory        = regex("^\\d+", var.max_memory) * local.size_units[regex("[a-z]*$", lower(var.max_memory))]
-    maxmemory-policy = var.eviction
-    appendonly       = local.settings.appendonly
-  }
+  later_lines = "awk 'is_later && /^[ \\t]*[^# \\t]/; $2 == \"/etc/redis/conn3x-password.conf\" { is_later = 1 }' /etc/redis/redis.conf"
 
   secret_directives = ["masterauth", "tls-key-file-pass", "tls-client-key-file-pass"]
   secret_settings   = merge(var.secret_settings, { requirepass = var.password })
@@ -54,17 +53,25 @@ circuit "redis" {
   }
 
   step "existing" {
-    when = !var.replace_existing && alltrue([for address in var.listen : can(regex("^-?(127\\.|::1$|localhost$)", address))])
+    when = !var.replace_existing
     query {
       run           = <<-EOT
-        [ -e /etc/redis/conn3x.conf ] || ss -Hltnp 2>/dev/null | awk '/"redis-server"/ && $4 !~ /^(127\.|\[::1\]|\[::ffff:127\.)/ { print $4 }'
+        [ ! -e /etc/redis/conn3x.conf ] && [ -e /etc/redis/redis.conf ] || exit 0
+        ${local.as_redis} sh -c 'cat /etc/redis/redis.conf $(sed -n "s/^include //p" /etc/redis/redis.conf | tr -d \") 2>/dev/null' | awk '
+          { gsub(/"/, ""); value[$1] = $2 }
+          END {
+            if (value["appendonly"] == "yes" && "${var.append_only}" == "false") print "appendonly yes (without append_only = true, Redis loses the data that is not in its last snapshot)"
+            if (value["maxmemory"] + 0 > 0 && "${var.max_memory}" == "0") print "maxmemory", value["maxmemory"]
+          }'
+        ss -Hltnp 2>/dev/null | awk 'BEGIN { kept = "\n" ENVIRON["KEPT"] "\n" } /"redis-server"/ { any = $4; sub(/.*:/, "*:", any); if (!index(kept, "\n" $4 "\n") && !index(kept, "\n" any "\n")) print $4 }'
       EOT
+      environment   = { KEPT = local.kept_sockets }
       known_in_plan = true
     }
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "Redis would stop accepting connections on these addresses. Add them to listen, or set replace_existing = true.\n${self.stdout}"
+        error_message = "The module would turn off these settings and addresses of Redis. Declare them in append_only, max_memory, listen and port, or set replace_existing = true.\n${self.stdout}"
       }
     }
   }
@@ -215,13 +222,17 @@ circuit "redis" {
     depends_on = [handler.restart]
     path       = step.settings.path
     revision   = "${step.settings.revision} ${step.include.revision}"
-    settings   = local.reported_settings
+    settings   = merge(local.settings, { bind = join(" ", var.listen), requirepass = "declared" })
     user       = "redis"
-    files      = <<-EOT
-      echo ${step.settings.path}
-      awk 'is_later && /^[ \t]*[^# \t]/ { print FILENAME; if ($1 == "include") print $2 } $2 == "${step.password.path}" { is_later = 1 }' /etc/redis/redis.conf
+    files      = "echo ${step.settings.path}; ${local.later_lines} | awk '{ print $1 == \"include\" ? $2 : \"/etc/redis/redis.conf\" }' | uniq"
+    in_use     = <<-EOT
+      ${local.client}
+      later=$(${local.later_lines})
+      for name in $({ echo "$later"; echo "$later" | sed -n 's/^include //p' | xargs -r cat; } | awk '$1 ~ /^[a-z-]+$/ && $1 != "requirepass" { print $1 }'); do
+        client config get "$name" | paste -d= - -
+      done
+      { client ping; unset REDISCLI_AUTH; client ping | sed 's/PONG/WRONGPASS/'; } 2>&1 | grep -q 'WRONGPASS\|AUTH failed' && echo requirepass=other
     EOT
-    in_use     = "${local.client}for name in ${join(" ", keys(local.reported_settings))}; do client config get $name | paste -d= - -; done"
   }
 }
 

@@ -104,7 +104,7 @@ variable "secret_settings" {
 }
 
 variable "replace_existing" {
-  description = "Whether the first apply may close the network addresses on which an existing server listens. By default, the plan fails and names them."
+  description = "Whether the first apply may close the addresses on which an existing server listens, or turn off its append-only file or its memory limit. By default, the plan fails and names them."
   type        = bool
   default     = false
   nullable    = false

@@ -42,16 +42,6 @@ circuit "unattended_upgrades" {
     }
   }
 
-  # Lists, such as the origins, are extended by other files instead of being replaced.
-  module "overrides" {
-    source   = "conn3x//overrides"
-    path     = step.config.path
-    revision = step.config.revision
-    settings = { for line in regexall("(?m)^(\\S+) \"(.*)\";$", step.config.content) : line[0] => line[1] }
-    files    = "LC_ALL=C ls -d /etc/apt/apt.conf.d/* | grep -E '/[^./]*$|[.]conf$'; echo /etc/apt/apt.conf"
-    in_use   = "apt-config dump --format '%f=%v%n'"
-  }
-
   step "timers" {
     for_each = toset(["apt-daily.timer", "apt-daily-upgrade.timer"])
     service {
@@ -98,6 +88,16 @@ circuit "unattended_upgrades" {
         systemctl reboot
       EOT
     }
+  }
+
+  # Lists, such as the origins, are extended by other files instead of being replaced.
+  module "overrides" {
+    source   = "conn3x//overrides"
+    path     = step.config.path
+    revision = step.config.revision
+    settings = { for line in regexall("(?m)^(\\S+) \"(.*)\";$", step.config.content) : line[0] => line[1] }
+    files    = "LC_ALL=C ls -d /etc/apt/apt.conf.d/* | grep -E '/[^./]*$|[.]conf$'; echo /etc/apt/apt.conf"
+    in_use   = "apt-config dump --format '%f=%v%n'"
   }
 }
 

@@ -26,8 +26,8 @@ it("compiles the WordPress example without the code that its calls do not use", 
     .join("");
   expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
     {
-      "lines": 3208,
-      "tryCalls": 33,
+      "lines": 3289,
+      "tryCalls": 35,
     }
   `);
 });
@@ -39,8 +39,8 @@ it("compiles the production example without the settings that its hosts do not h
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
-      "rootLines": 715,
-      "tryCalls": 72,
+      "rootLines": 725,
+      "tryCalls": 74,
     }
   `);
   expect(root).not.toMatch(/bastion|conn3x_when/);

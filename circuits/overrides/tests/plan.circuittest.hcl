@@ -12,7 +12,7 @@ host "debian" {
 
 run "compares_values_of_one_line" {
   assert {
-    condition     = step.settings.environment.SETTINGS == "workers=4"
+    condition     = step.compare.environment.SETTINGS == "workers=4"
     error_message = "Only values of one line can be compared."
   }
 }
@@ -22,7 +22,7 @@ run "reads_as_the_owner_of_the_files" {
     user = "app"
   }
   assert {
-    condition     = strcontains(step.settings.read, "runuser -u app --")
+    condition     = strcontains(step.compare.run, "runuser -u app --")
     error_message = "Root must not open files that another user can replace."
   }
 }

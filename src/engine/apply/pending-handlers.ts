@@ -117,6 +117,8 @@ function wasPending(
     resources.get(getResourceAddress(step)),
   ];
   if (handlerResource === undefined || stepResource === undefined) return false;
+  // The user cannot reorder the members of a ready-made module.
+  if (handlerResource.resource.origin?.isReadyMade) return false;
   const enclosingModules = [
     stepResource.module,
     ...listCallers(stepResource.module).map(({ module }) => module),

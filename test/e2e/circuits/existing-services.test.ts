@@ -23,8 +23,8 @@ describeLab("ready-made circuits on a host with a history", { timeout: 600_000 }
       plan: (body: string) => run(body, 2, "plan", "-detailed-exitcode"),
       refuse: (body: string) => run(body, 1, "plan"),
       fail: (body: string) => run(body, 1, "apply", "-auto-approve"),
-      async settle(body: string): Promise<void> {
-        await run(body, 0, "apply", "-auto-approve");
+      async settle(body: string, ...args: string[]): Promise<void> {
+        await run(body, 0, "apply", "-auto-approve", ...args);
         await project.expectSettled();
       },
     };
@@ -81,13 +81,15 @@ describeLab("ready-made circuits on a host with a history", { timeout: 600_000 }
     expect(await fail(both)).toContain("memory_limit is overridden in /etc/php/8.2/fpm/conf.d/zz-own.ini");
     await must("echo 'memory_limit = 64M' >/etc/php/8.2/fpm/conf.d/zz-own.ini");
     await settle(both);
+    await must("sed -i s/64M/32M/ /etc/php/8.2/fpm/conf.d/99-conn3x.ini");
+    await settle(both, "-drift-only");
     await must("systemctl disable --now apache2");
   });
 
   test("haproxy, chrony and mail_relay name what they would stop serving", async () => {
     await must("echo 'postfix postfix/main_mailer_type select Internet Site' | debconf-set-selections");
     const { plan, refuse } = await setUp("haproxy postfix");
-    await must(`printf 'frontend wiki\\n bind :81\\nlisten shop\\n bind :80\\n' >>/etc/haproxy/haproxy.cfg
+    await must(`printf 'frontend wiki\\n bind :81\\nlisten shop\\n bind :80,:82\\n' >>/etc/haproxy/haproxy.cfg
       mkdir -p /etc/chrony; printf 'allow 10.1.0.0/16\\nallow  10.2.0.0/16\\n' >/etc/chrony/chrony.conf
       systemd-run --unit chrony sleep 600; systemctl start postfix@-`);
     const modules = (settings = "") => [
@@ -96,7 +98,7 @@ describeLab("ready-made circuits on a host with a history", { timeout: 600_000 }
       call("mail_relay", `relay = "smtp.invalid"\n${settings}`),
     ];
     const [haproxy, chrony, mail] = modules();
-    expect(await refuse(haproxy!)).toMatch(/= true\. frontend wiki(?! listen)/);
+    expect(await refuse(haproxy!)).toMatch(/= true\. frontend wiki listen shop on :82(?! listen)/);
     expect(await refuse(chrony!)).toMatch(/= true\. allow 10\.1\.0\.0\/16(?! allow)/);
     expect(await refuse(mail!)).toContain("0.0.0.0:25");
     await plan(modules(replace).join("\n"));
@@ -111,10 +113,10 @@ describeLab("ready-made circuits on a host with a history", { timeout: 600_000 }
     const mariadb = (settings = "") => call("mariadb", `settings = { max_connections = 50 }\n${settings}`);
     expect(await refuse(mariadb())).toContain(`0.0.0.0:3306 (${own})`);
     const output = await fail(mariadb(replace));
-    expect(output).toContain(`bind_address is overridden in ${own} max_connections is overridden in ${own}`);
-    expect(output).not.toContain("port is overridden");
+    expect(output).toContain(`bind_address is overridden in ${own}. max_connections is overridden in ${own}`);
+    expect(output).not.toMatch(/port is overridden|depends_on/);
 
-    await must(`printf '[client]\\nlocal-infile=1\\n' >${own}`);
+    await must(`printf '[mysqld]\\nlocal-infile=0\\n[client]\\nport=1\\n' >${own}`);
     await settle(mariadb(replace));
     expect(await must("mariadb -Ne 'SELECT @@max_connections, @@bind_address'")).toBe("50\t127.0.0.1\n");
   });
@@ -125,16 +127,17 @@ describeLab("ready-made circuits on a host with a history", { timeout: 600_000 }
     const postgresql = (settings = "") =>
       call("postgresql", `major_version = 15\nsettings = { work_mem = "8MB" }\n${settings}`);
     await plan(postgresql());
-    await must(`echo 'host  wiki  wiki  10.0.0.0/8  ldap ldapbindpasswd=HUSH' >>${directory}/pg_hba.conf
-      echo 'work_mem = 1MB' >${directory}/conf.d/own.conf`);
+    await must(`echo 'host  wiki  wiki  10.0.0.0/8  ldap ldapserver=ldap.invalid ldapbasedn=a ldapbindpasswd=HUSH' >>${directory}/pg_hba.conf
+      printf "work_mem = 1MB\\nlisten_addresses = '*'\\n" >${directory}/conf.d/own.conf; systemctl restart postgresql@15-main`);
     const refusal = await refuse(postgresql());
     expect(refusal).toMatch(/line \d+: host wiki wiki 10\.0\.0\.0\/8 ldap/);
+    expect(refusal).toContain("0.0.0.0:5432");
     expect(refusal).not.toContain("HUSH");
     await must(`sed -i '$s/ldap .*/md5/' ${directory}/pg_hba.conf`);
     expect(await fail(postgresql(replace))).toContain(
       `work_mem is overridden in ${directory}/conf.d/own.conf`,
     );
-    await must(`rm ${directory}/conf.d/own.conf`);
+    await must(`printf 'work_mem = 8192kB\\nlog_lock_waits = true\\n' >${directory}/conf.d/own.conf`);
     await settle(postgresql(replace));
   });
 
@@ -142,12 +145,17 @@ describeLab("ready-made circuits on a host with a history", { timeout: 600_000 }
     const { refuse, fail, settle } = await setUp("redis-server");
     const redis = (size: string, settings = "") =>
       call("redis", `password = "HUSH-a-long-password"\nmax_memory = "${size}"\n${settings}`);
-    await must("sed -i 's/^bind .*/bind 0.0.0.0/' /etc/redis/redis.conf; systemctl restart redis-server");
-    expect(await refuse(redis("64mb"))).toContain("0.0.0.0:6379");
+    await must(
+      "sed -i 's/^bind .*/bind 0.0.0.0/; s/^appendonly no/appendonly yes/' /etc/redis/redis.conf; systemctl restart redis-server",
+    );
+    expect(await refuse(redis("64mb"))).toMatch(/appendonly yes .*0\.0\.0\.0:6379/);
     await settle(redis("64mb", replace));
     await must("REDISCLI_AUTH=HUSH-a-long-password redis-cli config rewrite");
     await settle(redis("64mb"));
     expect(await fail(redis("128mb"))).toContain("maxmemory is overridden in /etc/redis/redis.conf");
+    await must(`sed -i '/Generated by CONFIG REWRITE/,$d' /etc/redis/redis.conf
+      echo 'requirepass ""' >>/etc/redis/redis.conf; systemctl restart redis-server`);
+    expect(await fail(redis("128mb"))).toContain("requirepass is overridden in /etc/redis/redis.conf");
   });
 
   test.each([

@@ -13,6 +13,7 @@ import { createLabProject, type LabProject } from "./lab-project.ts";
 
 const page = (version: string) => `<?php
 $answer = (new mysqli("localhost", "shop", "HUSH-database", "shop"))->query("SELECT 6 * 7")->fetch_column();
+if ((require "$_SERVER[DOCUMENT_ROOT]/version.php") !== "${version}") exit("mixed releases");
 if (isset($_GET["client"])) echo $_SERVER["HTTPS"] ?? "off", " $_SERVER[REQUEST_SCHEME] $_SERVER[SERVER_PORT] $_SERVER[REMOTE_ADDR]";
 else echo "release ${version}, $answer", $_SERVER["PATH_INFO"] ?? "", isset($_POST["text"]) ? ", " . strlen($_POST["text"]) : "";`;
 
@@ -133,6 +134,7 @@ export function defineStackTests(server: "nginx" | "apache"): void {
       project = createLabProject(mkdtempSync(join(tmpdir(), "conn3x-stack-")), lab.lab);
       for (const version of ["1", "2"]) {
         project.write("shop/public/index.php", page(version));
+        project.write("shop/public/version.php", `<?php return "${version}";`);
         project.write("shop/public/help/index.html", "help");
         execFileSync("tar", ["-czf", `shop-${version}.tar.gz`, "shop"], { cwd: project.directory });
       }
@@ -159,15 +161,23 @@ export function defineStackTests(server: "nginx" | "apache"): void {
       expect(await shop("missing/page")).toBe("release 2, 42");
     });
 
+    test("resolves the link for the requests that arrive during a reload", async () => {
+      await web().must(`echo '<?php echo "$_SERVER[DOCUMENT_ROOT]\\n";' >/srv/shop/current/public/root.php`);
+      const requests = "curl -s -H 'Host: shop.example.org' 'localhost/root.php?[1-1500]'";
+      const unit = server === "nginx" ? server : "apache2";
+      const roots = await web().must(
+        `{ ${requests} & ${requests} & for n in 1 2 3; do systemctl reload ${unit}; sleep 1; done; wait; } | sort -u`,
+      );
+      expect(roots).toBe("/srv/shop/releases/2/public\n");
+    });
+
     test("accepts as large a request as PHP does", async () => {
       await web().must("head -c 7000000 /dev/zero | tr '\\0' a >/tmp/text");
       expect(await shop("", "-F 'text=</tmp/text'")).toBe("release 2, 42, 7000000");
     });
 
     test("restores the balancer after a reload that takes its last server down", async () => {
-      expect(await fail({ backend: "81" })).toMatch(
-        /shop\/web DOWN .*L4CON.*no server passes.*healthy again/,
-      );
+      expect(await fail({ backend: "81" })).toMatch(/shop\/web 0 DOWN .*no server passes.*healthy again/);
       await expectRelease("2");
     });
 
@@ -175,6 +185,16 @@ export function defineStackTests(server: "nginx" | "apache"): void {
       expect(await fail({ socket: '"/run/wrong.sock"' })).toMatch(
         /shop worked before.* 50[23].*healthy again/,
       );
+      await expectRelease("2");
+    });
+
+    test("accepts a maintenance page, and servers that are disabled on purpose", async () => {
+      const directive = server === "nginx" ? "return 503;" : "Redirect 503 /";
+      await apply({ site: `directives = ["${directive}"]` });
+      await apply({ site: "" });
+      await expectRelease("2");
+      await apply({ backend: "80 disabled" });
+      await apply({ backend: "80" });
       await expectRelease("2");
     });
 
