@@ -13,7 +13,8 @@ ${body}`;
 
 /** Returns a script that prints the index of each condition that is met. It fails if a condition cannot be run. */
 export const testConditions = (conditions: readonly string[]): Script =>
-  withDirectories(script`c3x_test() {
+  withDirectories(script`c3x_mark() (umask 077 && mkdir -p "$1" && true >"$1/$2")
+c3x_test() {
   for d in $c3x_private_dirs; do [ ! -e "$d/$2" ] || { echo "$1"; return; }; done
   printf '%s\n' "$3" | sh -n || exit
   errors=$(printf '{\n%s\n} </dev/null\n' "$3" | sh 2>&1 >/dev/null)
@@ -24,7 +25,8 @@ export const testConditions = (conditions: readonly string[]): Script =>
   esac
   [ -n "$c3x_private_dirs" ] || c3x_private_dirs=$(mktemp -d /var/tmp/conn3x-verify.XXXXXX) || exit
   for d in $c3x_private_dirs; do break; done
-  (umask 077 && mkdir -p "$d" && true >"$d/$2") || exit
+  # Another handler may remove the directory while it is empty.
+  c3x_mark "$d" "$2" 2>/dev/null || c3x_mark "$d" "$2" || exit
   echo "$1"
 }
 ${lines(conditions.map((text, index) => script`c3x_test ${index} ${computeShortHash(text)} ${text}`))}
