@@ -29,7 +29,7 @@ circuit "apache" {
     query {
       run           = <<-EOT
         ! grep -qs 'Managed by Conn3x' /etc/apache2/apache2.conf && cd /etc/apache2 2>/dev/null || exit 0
-        systemctl is-active --quiet apache2 || systemctl is-enabled --quiet apache2 || exit 0
+        systemctl is-active --quiet apache2 || systemctl is-enabled --quiet apache2 2>/dev/null || exit 0
         for file in apache2.conf $(sed -n '/\(conf\|mods\)-enabled/d; s/^\s*Include\(Optional\)\?\s\+"\?\([^"]*\).*/\2/ip' apache2.conf | sed 's|/$|/*|'); do
           grep -Eiqs '^\s*(<VirtualHost|DocumentRoot)\s' "$file" || continue
           if dpkg-query -W -f '$${Conffiles}' apache2 2>/dev/null | grep -q " $(md5sum <"$file" | cut -c-32)"; then
@@ -49,7 +49,7 @@ circuit "apache" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "Apache would stop serving the virtual hosts in these files. Add those that you need to sites, and set replace_existing = true.\n${self.stdout}"
+        error_message = "Apache would stop serving the virtual hosts in these files. Add those that you need to sites, and set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }
@@ -128,6 +128,21 @@ circuit "apache" {
       }
     }
 
+    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
+    # private authority, or a placeholder until the first one is issued.
+    dynamic "verify" {
+      for_each = var.health_urls
+      content {
+        wait_for {
+          command = <<-EOT
+            printf '%s: ' '${verify.value}' >&2
+            curl -q -fsSL --globoff --insecure --noproxy '*' --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
+          EOT
+          timeout = 10
+        }
+      }
+    }
+
     # A new site has an empty log, even if another site answers for its name. Its backend may not exist yet.
     dynamic "verify" {
       for_each = local.probes
@@ -143,21 +158,6 @@ circuit "apache" {
             exit 1
           EOT
           timeout = 5
-        }
-      }
-    }
-
-    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
-    # private authority, or a placeholder until the first one is issued.
-    dynamic "verify" {
-      for_each = var.health_urls
-      content {
-        wait_for {
-          command = <<-EOT
-            printf '%s: ' '${verify.value}' >&2
-            curl -q -fsSL --globoff --insecure --noproxy '*' --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
-          EOT
-          timeout = 10
         }
       }
     }

@@ -34,7 +34,7 @@ circuit "chrony" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "chrony would stop serving time to the clients of these rules. Add their networks to allow, or set replace_existing = true.\n${self.stdout}"
+        error_message = "chrony would stop serving time to the clients of these rules. Add their networks to allow, or set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }

@@ -68,7 +68,7 @@ circuit "docker" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "The module would remove these keys from /etc/docker/daemon.json. Add them to settings, or set replace_existing = true.\n${self.stdout}"
+        error_message = "The module would remove these keys from /etc/docker/daemon.json. Add them to settings, or set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }

@@ -20,7 +20,7 @@ circuit "haproxy" {
     query {
       run           = <<-EOT
         ! grep -qs 'Managed by Conn3x' /etc/haproxy/haproxy.cfg && [ -e /etc/haproxy/haproxy.cfg ] || exit 0
-        systemctl is-active --quiet haproxy || systemctl is-enabled --quiet haproxy || exit 0
+        systemctl is-active --quiet haproxy || systemctl is-enabled --quiet haproxy 2>/dev/null || exit 0
         awk -v declared=' ${join(" ", [for name, service in var.services : "${name} ${name}:${service.port}"])} ' '
           /^[ \t]*(global|defaults|backend|frontend|listen|peers)([ \t]|$)/ { type = $1; name = $2; is_declared = index(declared, " " name " ") }
           $1 ~ /^(frontend|listen)$/ && !is_declared { print type, name }
@@ -36,7 +36,7 @@ circuit "haproxy" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "HAProxy would stop serving these sections of /etc/haproxy/haproxy.cfg. Add each to services with its name and port, or set replace_existing = true.\n${self.stdout}"
+        error_message = "HAProxy would stop serving these sections of /etc/haproxy/haproxy.cfg. Add each to services with its name and port, or set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }
@@ -140,6 +140,21 @@ circuit "haproxy" {
       command { run = "sleep 1" }
     }
 
+    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
+    # private authority, or a placeholder until the first one is issued.
+    dynamic "verify" {
+      for_each = var.health_urls
+      content {
+        wait_for {
+          command = <<-EOT
+            printf '%s: ' '${verify.value}' >&2
+            curl -q -fsSL --globoff --insecure --noproxy '*' ${local.health_routes} --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
+          EOT
+          timeout = 10
+        }
+      }
+    }
+
     dynamic "verify" {
       for_each = local.has_working_server
       content {
@@ -152,21 +167,6 @@ circuit "haproxy" {
             exit 1
           EOT
           timeout = 5 + local.check_seconds[verify.key]
-        }
-      }
-    }
-
-    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
-    # private authority, or a placeholder until the first one is issued.
-    dynamic "verify" {
-      for_each = var.health_urls
-      content {
-        wait_for {
-          command = <<-EOT
-            printf '%s: ' '${verify.value}' >&2
-            curl -q -fsSL --globoff --insecure --noproxy '*' ${local.health_routes} --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
-          EOT
-          timeout = 10
         }
       }
     }

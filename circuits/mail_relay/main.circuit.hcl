@@ -59,7 +59,7 @@ circuit "mail_relay" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "The host would stop receiving mail on these addresses, because the module only sends mail. To replace the mail server, set replace_existing = true.\n${self.stdout}"
+        error_message = "The host would stop receiving mail on these addresses, because the module only sends mail. To replace the mail server, set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }

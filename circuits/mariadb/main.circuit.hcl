@@ -58,7 +58,7 @@ circuit "mariadb" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "MariaDB would stop accepting connections on these addresses. Declare them in listen and port, or set replace_existing = true.\n${self.stdout}"
+        error_message = "MariaDB would stop accepting connections on these addresses. Declare them in listen and port, or set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }

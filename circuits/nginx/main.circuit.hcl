@@ -37,7 +37,7 @@ circuit "nginx" {
     query {
       run = <<-EOT
         ! grep -qs 'Managed by Conn3x' /etc/nginx/nginx.conf && cd /etc/nginx 2>/dev/null || exit 0
-        systemctl is-active --quiet nginx || systemctl is-enabled --quiet nginx || exit 0
+        systemctl is-active --quiet nginx || systemctl is-enabled --quiet nginx 2>/dev/null || exit 0
         has() { grep -Eqs "^([^#]*[;{])?\s*$1" "$file"; }
         for file in nginx.conf $(sed -n 's/^\s*include\s\+"\?\([^";]*\).*/\1/p' nginx.conf); do
           has '(listen|server_name)\s' || continue
@@ -63,7 +63,7 @@ circuit "nginx" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "nginx would stop serving the sites in these files. To keep a site, give it a server_name and include its file in http_directives. To drop it, delete the file or its link, or set replace_existing = true.\n${self.stdout}"
+        error_message = "nginx would stop serving the sites in these files. To keep a site, give it a server_name and include its file in http_directives. To drop it, delete the file or its link, or set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }
@@ -144,6 +144,21 @@ circuit "nginx" {
       }
     }
 
+    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
+    # private authority, or a placeholder until the first one is issued.
+    dynamic "verify" {
+      for_each = var.health_urls
+      content {
+        wait_for {
+          command = <<-EOT
+            printf '%s: ' '${verify.value}' >&2
+            curl -q -fsSL --globoff --insecure --noproxy '*' --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
+          EOT
+          timeout = 10
+        }
+      }
+    }
+
     # A new site has an empty log, even if another site answers for its name. Its backend may not exist yet.
     dynamic "verify" {
       for_each = local.probes
@@ -156,21 +171,6 @@ circuit "nginx" {
             exit 1
           EOT
           timeout = 5
-        }
-      }
-    }
-
-    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
-    # private authority, or a placeholder until the first one is issued.
-    dynamic "verify" {
-      for_each = var.health_urls
-      content {
-        wait_for {
-          command = <<-EOT
-            printf '%s: ' '${verify.value}' >&2
-            curl -q -fsSL --globoff --insecure --noproxy '*' --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
-          EOT
-          timeout = 10
         }
       }
     }

@@ -2,6 +2,11 @@ variable "path" {
   description = "The path of the drop-in file."
   type        = string
   nullable    = false
+
+  validation {
+    condition     = startswith(var.path, "/")
+    error_message = "The path of the drop-in file must be absolute."
+  }
 }
 
 variable "revision" {

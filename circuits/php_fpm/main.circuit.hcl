@@ -51,7 +51,7 @@ circuit "php_fpm" {
     query {
       run           = <<-EOT
         cd /etc/php/${local.php}/fpm 2>/dev/null && ! grep -qs 'Managed by Conn3x' php-fpm.conf || exit 0
-        systemctl is-active --quiet php${local.php}-fpm || systemctl is-enabled --quiet php${local.php}-fpm || exit 0
+        systemctl is-active --quiet php${local.php}-fpm || systemctl is-enabled --quiet php${local.php}-fpm 2>/dev/null || exit 0
         for file in "$PWD/php-fpm.conf" $(sed -n 's/^\s*include\s*=\s*//p' php-fpm.conf); do
           grep -qs '^\s*listen\s*=' "$file" || continue
           if dpkg-query -W -f '$${Conffiles}' php${local.php}-fpm 2>/dev/null | grep -q " $(md5sum <"$file" | cut -c-32)"; then
@@ -66,7 +66,7 @@ circuit "php_fpm" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "PHP-FPM would stop the pools in these files. Add those that you need to pools, point their sites to the new sockets, and set replace_existing = true.\n${self.stdout}"
+        error_message = "PHP-FPM would stop the pools in these files. Add those that you need to pools, point their sites to the new sockets, and set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }

@@ -107,7 +107,7 @@ circuit "postgresql" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "PostgreSQL would stop accepting connections on these addresses, or by these rules. Declare them in the variables listen, port and access, or set replace_existing = true.\n${self.stdout}"
+        error_message = "PostgreSQL would stop accepting connections on these addresses, or by these rules. Declare them in the variables listen, port and access, or set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }

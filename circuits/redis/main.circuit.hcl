@@ -71,7 +71,7 @@ circuit "redis" {
     lifecycle {
       postcondition {
         condition     = self.skipped || self.stdout == ""
-        error_message = "The module would turn off these settings and addresses of Redis. Declare them in append_only, max_memory, listen and port, or set replace_existing = true.\n${self.stdout}"
+        error_message = "The module would turn off these settings and addresses of Redis. Declare them in append_only, max_memory, listen and port, or set replace_existing = true.\n${self.skipped ? "" : self.stdout}"
       }
     }
   }
@@ -222,7 +222,7 @@ circuit "redis" {
     depends_on = [handler.restart]
     path       = step.settings.path
     revision   = "${step.settings.revision} ${step.include.revision}"
-    settings   = merge(local.settings, { bind = join(" ", var.listen), requirepass = "declared" })
+    settings   = merge(local.settings, { bind = join(" ", var.listen), requirepass = "yes" })
     user       = "redis"
     files      = "echo ${step.settings.path}; ${local.later_lines} | awk '{ print $1 == \"include\" ? $2 : \"/etc/redis/redis.conf\" }' | uniq"
     in_use     = <<-EOT
@@ -231,7 +231,7 @@ circuit "redis" {
       for name in $({ echo "$later"; echo "$later" | sed -n 's/^include //p' | xargs -r cat; } | awk '$1 ~ /^[a-z-]+$/ && $1 != "requirepass" { print $1 }'); do
         client config get "$name" | paste -d= - -
       done
-      { client ping; unset REDISCLI_AUTH; client ping | sed 's/PONG/WRONGPASS/'; } 2>&1 | grep -q 'WRONGPASS\|AUTH failed' && echo requirepass=other
+      { client ping; unset REDISCLI_AUTH; client ping | sed 's/PONG/WRONGPASS/'; } 2>&1 | grep -q 'WRONGPASS\|AUTH failed' && echo requirepass=no
     EOT
   }
 }

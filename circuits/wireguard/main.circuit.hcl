@@ -33,7 +33,7 @@ circuit "wireguard" {
       ${peer.endpoint == null ? "# No endpoint" : "Endpoint = ${peer.endpoint}\nPersistentKeepalive = 25"}
     EOT
     ]
-    found_peers = var.replace_existing ? [] : regexall("\\S+", step.existing.stdout)
+    found_peers = step.existing.stdout == null ? [] : regexall("\\S+", step.existing.stdout)
 
     address  = lookup(var.addresses, host.name, var.address == null ? "" : var.address)
     endpoint = coalesce(lookup(var.endpoints, host.name, var.endpoint), host.address)

@@ -26,7 +26,7 @@ it("compiles the WordPress example without the code that its calls do not use", 
     .join("");
   expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
     {
-      "lines": 3289,
+      "lines": 3310,
       "tryCalls": 35,
     }
   `);

@@ -121,7 +121,7 @@ export function defineApplyAndRepairTests({
   test("sets up all circuits in one apply without warnings, and neither prints nor stores secrets", async () => {
     const output = await configure().apply();
     expect(output + place().read("terraform.tfstate")).not.toContain("HUSH");
-    expect(output).not.toContain("Warning:");
+    expect(output.match(/Warning:.{0,1200}/s)?.[0]).toBeUndefined();
     await checkAll("works");
     await place().expectSettled();
   });

@@ -78,7 +78,7 @@ describeLab("ready-made circuits for PHP applications", { timeout: 600_000 }, ()
   test("serves a page from the database after one apply, and neither prints nor stores the password", async () => {
     const output = await stage.configure().apply();
     expect(output + stage.place().read("terraform.tfstate")).not.toContain("HUSH");
-    expect(output).not.toContain("Warning:");
+    expect(output.match(/Warning:.{0,1200}/s)?.[0]).toBeUndefined();
     await stage.checkAll("works");
     await stage.place().expectSettled();
   });
@@ -120,7 +120,11 @@ describeLab("ready-made circuits for PHP applications", { timeout: 600_000 }, ()
       "<LocationMatch ^/denied/.*php$>\nRequire all denied\n</LocationMatch>",
       "<Directory /srv/shop/files>\n<FilesMatch php$>\nSetHandler none\n</FilesMatch>\n</Directory>",
     ];
-    await stage.configure({ apache: { "php ": `directives = ${JSON.stringify(directives)}\nphp ` } }).apply();
+    const edits = {
+      "php ": `directives = ${JSON.stringify(directives)}\nphp `,
+      ...scenarios.apache!.upgrade,
+    };
+    await stage.configure({ apache: edits }).apply();
     await stage.check({
       [`for path in denied/x.php denied/x.php/y; do ${status} https://localhost/$path; done`]: "403404",
       [`${curl} https://localhost/files/x.php`]: '<?php echo "ran";',

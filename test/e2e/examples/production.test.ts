@@ -47,6 +47,8 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
     const project = createLabProject(directory, lab.lab, { addresses, passwords }, [
       "Host has been replaced or reinstalled",
       "Hosts will change without being taken out of service",
+      // The runbook stops every server behind HAProxy before it restores the database.
+      "Host needs attention",
     ]);
     const repository = `http://${controller}:${(storage.address() as AddressInfo).port}`;
     project.write(

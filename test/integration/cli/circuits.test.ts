@@ -202,6 +202,11 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["mariadb", 'passwords = { a = "HUSH" }', "defined in users"],
     ["nginx", "sites = { a = {} }", "at least one of root"],
     ["node_exporter", "port = 80", "does not run as root"],
+    [
+      "overrides",
+      'path = "a"\nrevision = "1"\nsettings = {}\nin_use = "true"\nfiles = "true"',
+      "must be absolute",
+    ],
     ["patch", 'services = ["a\'; reboot"]', "name of a systemd unit"],
     ["php_fpm", "pools = {}", "at least one pool"],
     ["php_fpm", 'pools = { a = {} }\nsettings = { "session.save_path" = "2;/a" }', "value after a semicolon"],

@@ -133,8 +133,9 @@ function defineMember(app: ts.App, circuit: ts.Circuit, { type, labels, body }: 
 
 /** Converts a `check` or `verify` block, or a `dynamic` block that generates one, to an entry of that option. */
 function toCheck({ type, body }: Block) {
-  const check = listBlocks(type === "dynamic" ? listBlocks(body)[0]!.body : body)[0]!;
-  const attributes = toProps(body.items.filter((item) => item.kind === "attribute"));
+  const content = type === "dynamic" ? listBlocks(body)[0]!.body : body;
+  const check = listBlocks(content)[0]!;
+  const attributes = toProps([...body.items, ...content.items].filter((item) => item.kind === "attribute"));
   return { role: "step", kind: check.type, settings: toProps(check.body.items), ...attributes } as const;
 }
 
