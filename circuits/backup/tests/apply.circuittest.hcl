@@ -23,21 +23,22 @@ run "creates_the_repository" {
   }
 }
 
-run "rejects_a_password_that_cannot_open_the_repository" {
+run "rotates_the_password" {
   variables {
-    password = "not the one that opens it"
+    password = "another password of the backup"
   }
-  expect_failures = [step.password]
-
-  read "password" {
-    read_file {
-      path      = "/etc/restic-backup/password"
-      sensitive = true
+  read "new" {
+    query { run = "${output.command} --no-lock cat config" }
+  }
+  read "old" {
+    query {
+      run           = "echo \"the backup's password\" | ${output.command} --no-lock --password-file /dev/stdin cat config"
+      success_codes = [1, 12]
     }
   }
   assert {
-    condition     = read.password.sensitive_content == "the backup's password"
-    error_message = "The working password must stay on the host."
+    condition     = strcontains(read.new.stdout, "chunker_polynomial") && strcontains(read.old.stderr, "wrong password")
+    error_message = "Only the new password may open the repository."
   }
 }
 
