@@ -11,13 +11,19 @@ locals {
     restic_with() { file=$1; shift; ${local.restic} --password-file "$file" "$@"; }
     with_new_password() { printf %s "$PASSWORD" | "$@"; }
     opens_repository() { restic_with "$1" --no-lock cat config >/dev/null 2>&1; }
+    is_wrong_password() { [ ! -s "$1" ] || restic_with "$1" --no-lock cat config 2>&1 | grep -q 'wrong password'; }
 
     # Prints "ID IS_CURRENT HOST USER" for each key. The second argument is the ID of the key to try first.
     list_keys() {
       restic_with "$1" --no-lock --key-hint "$${2-}" key list --json | tr '{' '\n' |
         sed -n 's/^"current":\([a-z]*\),"id":"\([0-9a-f]*\)","userName":"\([^"]*\)","hostName":"\([^"]*\)".*/\2 \1 \4 \3/p' | grep .
     }
-    opens_key() { list_keys "$1" "$2" | grep -q "^$2 true "; }
+
+    # The password must open the repository. An error ends the script, because "no" would leave an old key valid.
+    opens_key() {
+      listed=$(list_keys "$1" "$2") || exit "$${on_error-1}"
+      echo "$listed" | grep -q "^$2 true "
+    }
     select_own() { awk -v host="$host" '$3 == host && $4 == "${local.unit}" { print $1 }'; }
   EOT
 
@@ -47,8 +53,9 @@ locals {
       exit 1
     fi
     if [ -e ${local.password_file} ]; then
+      [ "$access" = /dev/stdin ] && is_wrong_password ${local.password_file} && keys=
       for id in $(echo "$keys" | cut -d' ' -f1); do
-        ! opens_key ${local.password_file} "$id" 2>/dev/null || old="$old $id"
+        ! opens_key ${local.password_file} "$id" || old="$old $id"
       done
       echo "$old" >>${local.rotation_file}
     fi

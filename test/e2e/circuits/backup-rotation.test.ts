@@ -28,10 +28,10 @@ describeLab("rotation of the backup password", { timeout: 600_000 }, () => {
   }
 
   /** Makes each restic command fail whose arguments match a shell pattern. */
-  const interruptAt = (pattern: string) =>
+  const interruptAt = (pattern: string, command = '/usr/bin/restic "$@"') =>
     must(`cat >/usr/local/bin/restic <<'END'
 #!/bin/sh
-case "$*" in ${pattern}) /usr/bin/restic "$@"; exit 1 ;; esac
+case "$*" in ${pattern}) ${command}; exit 1 ;; esac
 exec /usr/bin/restic "$@"
 END
 chmod +x /usr/local/bin/restic`);
@@ -47,6 +47,9 @@ chmod +x /usr/local/bin/restic`);
       echo "${toPassword("recovery")}" | restic-own key add --new-password-file /dev/stdin`);
 
     configure("two");
+    // The storage fails while the keys of the old password are being identified.
+    await interruptAt('*"--key-hint "[0-9a-f]*', "echo connection reset >&2");
+    expect(await project.run(1, "apply", "-auto-approve")).toContain("connection reset");
     await interruptAt('*"key add"*');
     await project.run(1, "apply", "-auto-approve");
     await must("rm /usr/local/bin/restic; systemctl start restic-own");
