@@ -10,8 +10,8 @@ locals {
   # With lookup, one unknown address would make the source of every rule unknown.
   rules = merge(flatten([
     for rule in flatten([local.ssh, local.dns, values(var.allow)]) : [
-      for port in rule.ports : {
-        for from in rule.from : "${port}/${rule.protocol} from ${from}" => {
+      for port in contains(["tcp", "udp"], rule.protocol) ? tolist(rule.ports) : [null] : {
+        for from in rule.from : "${port == null ? "" : "${port}/"}${rule.protocol} from ${from}" => {
           port     = tostring(port)
           protocol = rule.protocol
           source   = contains(keys(local.sources), from) ? local.sources[from] : from

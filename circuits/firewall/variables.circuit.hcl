@@ -1,9 +1,9 @@
 variable "allow" {
-  description = "The ports to open in addition to SSH, keyed by a name of your choice."
+  description = "The ports and protocols to open in addition to SSH, keyed by a name of your choice."
   type = map(object({
-    ports    = set(string) # 443, or "8000-8100"
-    protocol = optional(string, "tcp")
-    from     = set(string) # addresses, networks, names in sources or "anywhere"
+    ports    = optional(set(string), []) # 443, or "8000-8100"
+    protocol = optional(string, "tcp")   # or udp, or ah, esp, gre or vrrp without ports
+    from     = set(string)               # addresses, networks, names in sources or "anywhere"
   }))
   default  = {}
   nullable = false
@@ -14,8 +14,8 @@ variable "allow" {
   }
 
   validation {
-    condition     = alltrue([for rule in var.allow : contains(["tcp", "udp"], rule.protocol)])
-    error_message = "The protocol must be \"tcp\" or \"udp\"."
+    condition     = alltrue([for rule in var.allow : contains(["tcp", "udp"], rule.protocol) || (contains(["ah", "esp", "gre", "vrrp"], rule.protocol) && length(rule.ports) == 0)])
+    error_message = "The protocol must be \"tcp\" or \"udp\", or else \"ah\", \"esp\", \"gre\" or \"vrrp\" without ports."
   }
 }
 

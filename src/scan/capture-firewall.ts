@@ -31,7 +31,7 @@ function captureRule({ backend, rule, isSupported }: SurveyedFirewallRule): Capt
       ...step,
       ...(isCatchAll(parsed) && { section: { phase: "firewallPolicy" } }),
       kind: "firewall_rule",
-      settings: { backend, action, port, protocol: protocol === "udp" ? protocol : undefined, source },
+      settings: { backend, action, port, protocol: protocol === "tcp" ? undefined : protocol, source },
     };
   }
   // Guides often use profiles such as OpenSSH. Without these rules, the default policy would block the services.

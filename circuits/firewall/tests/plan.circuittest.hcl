@@ -98,6 +98,17 @@ run "rejects_a_service_name_as_a_port" {
   expect_failures = [var.allow]
 }
 
+run "opens_a_protocol_without_ports" {
+  command = plan
+  variables {
+    allow = { ipsec = { protocol = "esp", from = ["192.0.2.9"] } }
+  }
+  assert {
+    condition     = output.open == ["22/tcp from anywhere", "esp from 192.0.2.9"]
+    error_message = "The protocol must have one rule, without a port."
+  }
+}
+
 run "rejects_unknown_choices" {
   variables {
     allow     = { web = { ports = [80], protocol = "icmp", from = ["anywhere"] } }

@@ -386,7 +386,9 @@ export {
   type FirewallRule,
   type RuleMatchSettings,
   withPositions,
+  matchesAllProtocols,
 } from "./firewall/rule.ts";
+export { findPortlessProtocol, portlessProtocols, portProtocols } from "./firewall/protocols.ts";
 export { closesLogin, mayBlockPort, printStoredRules } from "./firewall/stored-rules.ts";
 export {
   findServicesByUnit,

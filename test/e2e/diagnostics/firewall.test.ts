@@ -10,7 +10,11 @@ describeLab("diagnostic codes of firewall rules", () => {
 
   triggers("firewall_rule", "missing-argument", {
     settings: 'protocol = "udp"; source = "10.0.0.0/8"',
-    detail: '"protocol" requires "port"',
+    detail: '"tcp" and "udp" require "port"',
+  });
+  triggers("firewall_rule", "conflicting-settings", {
+    settings: 'protocol = "vrrp"; port = "112"',
+    detail: '"vrrp" has no ports',
   });
   triggers("firewall_rule", "firewall-rule-allows-everything", {
     settings: 'action = "allow"',

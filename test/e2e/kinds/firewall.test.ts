@@ -1,7 +1,7 @@
 /** Tests `firewall_rule` with the real nftables, ufw and firewalld. Each rule is verified by opening a connection. */
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { describeLab } from "../../support/lab/for-tests.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createStepRunner, type Step } from "../claims/step-runner.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -44,6 +44,7 @@ const backends = [
 
 describeLab("firewall rules", () => {
   const { lab, host, made, apply, again, problem, planProblems, driver, ssh } = createKindFixture();
+  const senders = labHosts(1);
   const sh = async (script: string) => (await host().must(script)).trim();
   beforeAll(
     () =>
@@ -60,6 +61,19 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
       socket.on("connect", () => resolve(socket.destroy().destroyed));
     });
   const open = () => Promise.all([2201, 2202].map(acceptsConnections));
+
+  /** Sends a packet of each protocol, and returns the numbers of those that pass the host's firewall. */
+  async function listAdmitted(): Promise<readonly number[]> {
+    const numbers = [47, 50, 51, 112];
+    await sh(
+      `nft 'table ip count { chain late { type filter hook input priority 500; ${numbers.map((one) => `ip protocol ${one} counter comment "${one}";`).join(" ")} }; }'`,
+    );
+    const [sender] = senders.hosts;
+    const send = `for (@ARGV) { socket(S, AF_INET, SOCK_RAW, $_) or die $!; send(S, "\\0" x 32, 0, sockaddr_in(0, inet_aton("${host().address}"))) }`;
+    await sender.must(`perl -MSocket -e '${send}' ${numbers.join(" ")}; sleep 0.3`);
+    const counters = await sh("nft list table ip count; nft delete table ip count");
+    return [...counters.matchAll(/packets [1-9].*"(\d+)"/g)].map(([, number]) => Number(number));
+  }
 
   labContractSuite(lab, import.meta.filename);
 
@@ -147,6 +161,22 @@ chmod 755 ${spy}`);
         await made(kind, { ...on, port: "2200-2210", source: "10.0.0.0/8", action: "reject" });
         await made(kind, { ...on, port: "53", protocol: "udp", source: "2001:DB8:0::/32" });
         expect(await open()).toEqual([false, false]);
+      });
+
+      test("admits a protocol without ports from one source, and no other protocol", async () => {
+        await made(kind, { ...on, port: "22" });
+        await made(kind, { ...on, action: "reject" });
+        const settings = { ...on, protocol: "vrrp", source: "10.0.0.0/8" };
+        const rule = await made(kind, settings);
+        expect(await again(kind, settings, rule)).toBe("none");
+        expect(await listAdmitted()).toEqual([112]);
+        const others = ["ah", "esp", "gre"].map((protocol) => `allow ${protocol}`);
+        const list = await made("firewall_rules", { ...on, rules: others });
+        await sh(reload);
+        await expect.poll(listAdmitted, { timeout: 30_000 }).toEqual([47, 50, 51, 112]);
+        await driver("firewall_rules").apply(list, undefined);
+        await driver(kind).apply(rule, undefined);
+        expect(await listAdmitted()).toEqual([]);
       });
 
       test("keeps an ordered list in order after edits and drift, ahead of the other rules", async () => {

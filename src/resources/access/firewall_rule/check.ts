@@ -13,6 +13,7 @@ import {
   type FirewallSelection,
   findCoveringRule,
   findEffectiveRule,
+  findPortlessProtocol,
   formatMatch,
   formatRule,
   hasRule,
@@ -23,6 +24,7 @@ import {
   knownSettings,
   listClaimedNames,
   lockoutWarning,
+  matchesAllProtocols,
   type PlanContext,
   type Planned,
   type PlannedClaims,
@@ -48,13 +50,23 @@ export const isRuleKnown = (
 export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSettings>): Problems {
   if (!isRuleKnown(config)) return [];
   const rule = ruleFromSettings(config);
-  if (isSet("protocol") && config.port === null)
+  const portless = findPortlessProtocol(rule.protocol);
+  if (portless !== undefined && config.port !== null)
+    return [
+      errorAt(
+        "port",
+        "conflicting-settings",
+        "Conflicting settings",
+        `The protocol "${portless}" has no ports. Remove "port".`,
+      ),
+    ];
+  if (isSet("protocol") && matchesAllProtocols(rule))
     return [
       errorAt(
         "protocol",
         "missing-argument",
         "Missing required setting",
-        'The setting "protocol" requires "port". To match all ports of the protocol, set port = "1-65535".',
+        'The protocols "tcp" and "udp" require "port". To match all ports of the protocol, set port = "1-65535".',
       ),
     ];
   if (isCatchAll(rule) && !isBlocking(rule))

@@ -29,6 +29,12 @@ test.each([
   ["22", "22 from 10.0.0.0/8", true],
   ["22 from 10.0.0.0/8", "22", false],
   ["22", "all from 10.0.0.0/8", false],
+  ["vrrp", "vrrp from 10.0.0.1", true],
+  ["vrrp", "esp", false],
+  ["vrrp", "112", false],
+  ["vrrp from 10.0.0.0/8", "all from 10.0.0.0/8", false],
+  ["all from 10.0.0.0/8", "esp from 10.0.0.1", true],
+  ["1-65535", "esp", false],
   ["all from 10.0.0.0/8", "22 from 10.1.0.0/16", true],
   ["all from 10.0.0.0/16", "22 from 10.0.0.0/8", false],
 ])("the rule %s matches all the traffic of %s: %s", (outer, inner, covers) => {

@@ -8,6 +8,8 @@ import {
   oneOf,
   onRemove,
   parseIpNetwork,
+  portlessProtocols,
+  portProtocols,
   presence,
   type Show,
   string,
@@ -39,13 +41,14 @@ export const firewallRuleSettings = {
   port: string({
     optional: true,
     description:
-      "The destination port on the host, or a port range such as `8000-8100`. If omitted, the rule matches all ports and protocols.",
+      "The destination port on the host, or a port range such as `8000-8100`. If it and `protocol` are omitted, the rule matches all traffic.",
     check: validatePort,
   }),
-  protocol: oneOf(["tcp", "udp"], {
+  protocol: oneOf([...portProtocols, ...portlessProtocols], {
     optional: true,
     default: "tcp",
-    description: "The protocol of `port`: `tcp` (default) or `udp`.",
+    description:
+      "The protocol: `tcp` (default) or `udp` with a `port`, or `ah`, `esp`, `gre` or `vrrp` without one.",
   }),
   source: string({
     optional: true,

@@ -8,6 +8,7 @@ import {
   onRemove,
   parseRule,
   parseRuleSettings,
+  portProtocols,
   type Show,
   stringList,
 } from "../../framework/index.ts";
@@ -15,8 +16,9 @@ import { firewallRuleSettings, validatePort, validateSource } from "../firewall_
 
 function validateRule(text: string, show: Show): string | undefined {
   const { action, port, protocol = "tcp", source } = parseRuleSettings(text);
-  if (action === undefined || !["tcp", "udp"].includes(protocol))
-    return `must have the form "allow|limit|deny|reject PORT/tcp|PORT/udp|all [from SOURCE]"${show(`, not ${JSON.stringify(text)}`)}`;
+  const isValidProtocol = port === undefined || portProtocols.some((name) => name === protocol);
+  if (action === undefined || !isValidProtocol)
+    return `must have the form "allow|limit|deny|reject PORT/tcp|PORT/udp|ah|esp|gre|vrrp|all [from SOURCE]"${show(`, not ${JSON.stringify(text)}`)}`;
   if (isCatchAll(parseRule(text)))
     return 'must have a port or a source. To block all other traffic, add a firewall_rule step that sets only action = "deny"';
   const [portProblem, sourceProblem] = [
@@ -50,7 +52,7 @@ export const firewallRulesSettings = {
     required: true,
     observed: true,
     description:
-      "The rules, in the order in which the firewall evaluates them. Each consists of `allow`, `limit` (only with ufw), `deny` or `reject`, a port such as `22/tcp`, `60000-61000/udp` or `all`, and an optional source such as `from 10.0.0.0/8`.",
+      "The rules, in the order in which the firewall evaluates them. Each consists of `allow`, `limit` (only with ufw), `deny` or `reject`, the traffic such as `22/tcp`, `60000-61000/udp`, `vrrp` or `all`, and an optional source such as `from 10.0.0.0/8`.",
     check: validateRules,
     equivalent: (a, b) => isSameList(a.map(parseRule), b.map(parseRule)),
   }),

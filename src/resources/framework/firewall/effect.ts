@@ -10,10 +10,12 @@ import {
   findCoveringRule,
   formatMatch,
   formatRule,
+  getPortlessProtocol,
   getPrecedence,
   hasRule,
   isBlocking,
   isIPv6,
+  matchesAllProtocols,
   rulesOverlap,
 } from "./rule.ts";
 import type { Statement, Table } from "./ruleset.ts";
@@ -80,7 +82,7 @@ function findDecisions(
 ): readonly Statement[] {
   if (!(isIPv6(rule) ? /^ip6|table (?:ip6|inet) / : /^ipt|table (?:ip|inet) /).test(name)) return [];
   // TCP stands for all protocols, because accepting all of it defeats a rule for all of them.
-  const traffic = rule.port === undefined ? { ...rule, port: "1-65535", protocol: "tcp" } : rule;
+  const traffic = matchesAllProtocols(rule) ? { ...rule, port: "1-65535", protocol: "tcp" } : rule;
   // A rule that should come later defeats a blocking rule even if it accepts only a part of the traffic.
   const isMisplaced = (other: FirewallRule) =>
     rulesOverlap(other, rule) &&
@@ -94,7 +96,8 @@ function findDecisions(
     for (const one of chains.get(chain) ?? []) {
       const opens = one.verdict === "accept" && isBlocking(rule);
       if (!one.rules.some((other) => coversRule(other, traffic) || (opens && isMisplaced(other)))) continue;
-      const [certain, named] = [isCertain && !one.isConditional, hasPort || one.text.includes("dport")];
+      const certain = isCertain && !one.isConditional;
+      const named = hasPort || one.text.includes("dport") || one.rules.some(getPortlessProtocol);
       const decision = one.targets.map((target) => walk(target, certain, named)).find(Boolean);
       if (decision || (!one.isConditional && ["return", "goto"].includes(one.verdict))) return decision;
       const agrees = named && isBlocking(one.rules[0]) === isBlocking(rule);

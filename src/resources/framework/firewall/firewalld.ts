@@ -7,9 +7,11 @@
 import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
 import { lines, type Script, script } from "../../../host/shell/script.ts";
 import type { FirewallBackend, FirewallChange, FirewallRuleEdit } from "./firewall.ts";
+import { findPortlessProtocol } from "./protocols.ts";
 import {
   actionByVerdict,
   type FirewallRule,
+  getPortlessProtocol,
   getPrecedence,
   hasRule,
   isCatchAll,
@@ -119,30 +121,36 @@ const parseListingField = (listing: readonly string[], name: string): readonly s
     .slice(1) ?? [];
 
 const richRulePattern =
-  /^rule (?:priority="(-?\d+)" )?(?:family="ipv[46]" source address="([^"]+)" )?(?:port port="([\d-]+)" protocol="(\w+)" )?(accept|drop|reject)$/;
+  /^rule (?:priority="(-?\d+)" )?(?:family="ipv[46]" source address="([^"]+)" )?(?:port port="([\d-]+)" protocol="(\w+)" |protocol value="(\w+)" )?(accept|drop|reject)$/;
 
 function parseZoneRules(listing: readonly string[]): readonly FirewalldZoneRule[] {
   const ports = parseListingField(listing, "ports").map((text): FirewalldZoneRule => {
     const [port, protocol] = text.split("/");
     return { action: "allow", port, protocol, source: undefined, option: `port=${text}` };
   });
-  const rich = listing.flatMap((line): FirewalldZoneRule[] => {
-    const [, priority, source, port, protocol, verdict] = richRulePattern.exec(line) ?? [];
-    const position = listPrecedence + Number(priority ?? 0);
-    return verdict === undefined
-      ? []
-      : [
-          {
-            action: actionByVerdict[verdict]!,
-            port,
-            protocol,
-            source: source && normaliseNetwork(source),
-            option: `rich-rule=${line}`,
-            ...(position >= 0 && position < maxListLength && { position }),
-          },
-        ];
+  const protocols = parseListingField(listing, "protocols").flatMap((text): FirewalldZoneRule[] => {
+    const protocol = findPortlessProtocol(text);
+    if (protocol === undefined) return [];
+    return [{ action: "allow", port: undefined, protocol, source: undefined, option: `protocol=${text}` }];
   });
-  return [...ports, ...rich];
+  return [...ports, ...protocols, ...listing.flatMap(parseRichRule)];
+}
+
+function parseRichRule(line: string): readonly FirewalldZoneRule[] {
+  const [, priority, source, port, withPort, named, verdict] = richRulePattern.exec(line) ?? [];
+  const protocol = withPort ?? findPortlessProtocol(named);
+  if (verdict === undefined || (named !== undefined && protocol === undefined)) return [];
+  const position = listPrecedence + Number(priority ?? 0);
+  return [
+    {
+      action: actionByVerdict[verdict]!,
+      port,
+      protocol,
+      source: source && normaliseNetwork(source),
+      option: `rich-rule=${line}`,
+      ...(position >= 0 && position < maxListLength && { position }),
+    },
+  ];
 }
 
 /**
@@ -157,6 +165,7 @@ const toRichRuleOption = (rule: FirewallRule): string =>
       ? []
       : [`family="${isIPv6(rule) ? "ipv6" : "ipv4"}" source address="${rule.source}"`]),
     ...(rule.port === undefined ? [] : [`port port="${rule.port}" protocol="${rule.protocol}"`]),
+    ...(getPortlessProtocol(rule) === undefined ? [] : [`protocol value="${rule.protocol}"`]),
     verdictByAction[rule.action],
   ].join(" ");
 

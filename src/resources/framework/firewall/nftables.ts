@@ -10,9 +10,11 @@ import type { Operation } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { putContent } from "../text/write.ts";
 import type { FirewallBackend, FirewallChange } from "./firewall.ts";
+import { findPortlessProtocol, protocolNumbers } from "./protocols.ts";
 import {
   actionByVerdict,
   type FirewallRule,
+  getPortlessProtocol,
   hasRule,
   isCatchAll,
   isIPv6,
@@ -174,13 +176,13 @@ const normaliseStatement = (line: string): string =>
     .replace(/\{ (?:icmp|1), (?:ipv6-icmp|icmpv6|58) \}/, "{ 1, 58 }");
 
 function parseRule(line: string): readonly FirewallRule[] {
-  const [, source, protocol, port, verdict] =
-    /^\t\t(?:ip6? saddr (\S+) )?(?:(tcp|udp) dport ([\d-]+) )?(accept|drop|reject)(?: with [^"]*)?$/.exec(
+  const [, source, withPort, port, named, verdict] =
+    /^\t\t(?:ip6? saddr (\S+) )?(?:(tcp|udp) dport ([\d-]+) |meta l4proto (\w+) )?(accept|drop|reject)(?: with [^"]*)?$/.exec(
       line,
     ) ?? [];
-  return verdict === undefined
-    ? []
-    : [{ action: actionByVerdict[verdict]!, port, protocol, source: source && normaliseNetwork(source) }];
+  const protocol = withPort ?? findPortlessProtocol(named);
+  if (verdict === undefined || (named !== undefined && protocol === undefined)) return [];
+  return [{ action: actionByVerdict[verdict]!, port, protocol, source: source && normaliseNetwork(source) }];
 }
 
 const listSuffix = ` comment "${listComment}"`;
@@ -197,12 +199,15 @@ function startsWithList(lines: readonly string[], rules: readonly FirewallRule[]
   return isSameList(parseList(lines), rules) && others.flatMap(parseRule).length === 0;
 }
 
-const formatStatement = (rule: FirewallRule): string =>
-  [
+function formatStatement(rule: FirewallRule): string {
+  const portless = getPortlessProtocol(rule);
+  return [
     ...(rule.source === undefined ? [] : [isIPv6(rule) ? "ip6" : "ip", "saddr", rule.source]),
     ...(rule.port === undefined ? [] : [rule.protocol, "dport", rule.port]),
+    ...(portless === undefined ? [] : ["meta", "l4proto", protocolNumbers[portless]]),
     verdictByAction[rule.action],
   ].join(" ");
+}
 
 /**
  * The statements that allow the traffic a host needs to stay on its network: ICMP (RFC 4890) and DHCP replies. ufw and

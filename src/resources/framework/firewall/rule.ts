@@ -7,6 +7,7 @@ import { containsIpNetwork, formatIpAddress, parseIpNetwork } from "../../../pla
 import { memoize } from "../../../values/memoize.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { definiteValue } from "../typed-settings.ts";
+import { findPortlessProtocol, type PortlessProtocol, portlessProtocols } from "./protocols.ts";
 
 export type FirewallRuleAction = "allow" | "limit" | "deny" | "reject";
 
@@ -16,12 +17,9 @@ export const isBlocking = (rule: FirewallRule | undefined): boolean =>
 
 export interface FirewallRule {
   readonly action: FirewallRuleAction;
-  /**
-   * The destination port or port range, such as `22` or `8000-8100`. If undefined, the rule matches all ports and
-   * protocols.
-   */
+  /** The destination port or port range, such as `22` or `8000-8100`. */
   readonly port: string | undefined;
-  /** The protocol of `port`. It is ignored if the rule has no port. */
+  /** The protocol of `port`, or one that has no ports. With any other value and no port, the rule matches all protocols. */
   readonly protocol: string | undefined;
   /** The normalised source address or network. If undefined, the rule matches any source. */
   readonly source: string | undefined;
@@ -58,11 +56,24 @@ export const ruleFromSettings = (
   ...matchFromSettings(settings),
 });
 
+type Traffic = Pick<FirewallRule, "port" | "protocol">;
+
+/** Returns the protocol of a rule that matches a whole protocol without ports, such as VRRP. */
+export const getPortlessProtocol = ({ port, protocol }: Traffic): PortlessProtocol | undefined =>
+  port === undefined ? findPortlessProtocol(protocol) : undefined;
+
+export const matchesAllProtocols = (rule: Traffic): boolean =>
+  rule.port === undefined && getPortlessProtocol(rule) === undefined;
+
+const formatTraffic = (rule: Traffic): string =>
+  rule.port === undefined ? (getPortlessProtocol(rule) ?? "all") : `${rule.port}/${rule.protocol}`;
+
 /**
- * Formats the traffic that a rule matches, such as `22/tcp from 10.0.0.0/8` or `all`. The result identifies the rule.
+ * Formats the traffic that a rule matches, such as `22/tcp from 10.0.0.0/8`, `vrrp` or `all`. The result identifies the
+ * rule.
  */
-export const formatMatch = ({ port, protocol, source }: Omit<FirewallRule, "action">): string =>
-  `${port === undefined ? "all" : `${port}/${protocol}`}${source === undefined ? "" : ` from ${source}`}`;
+export const formatMatch = (rule: Omit<FirewallRule, "action">): string =>
+  `${formatTraffic(rule)}${rule.source === undefined ? "" : ` from ${rule.source}`}`;
 
 export const formatRule = (rule: FirewallRule): string => `${rule.action} ${formatMatch(rule)}`;
 
@@ -71,18 +82,21 @@ export const formatRule = (rule: FirewallRule): string => `${rule.action} ${form
  * text is returned as the `port` setting, so that validation rejects it later.
  */
 export function parseRuleSettings(text: string): Partial<FirewallRule> {
-  const groups =
-    /^(?:(?<action>allow|limit|deny|reject) )?(?:all|(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?)(?: from (?<source>\S+))?$/.exec(
-      text,
-    )?.groups;
-  return groups === undefined ? { port: text } : { ...groups };
+  const groups = /^(?:(?<action>allow|limit|deny|reject) )?(?<traffic>\S+)(?: from (?<source>\S+))?$/.exec(
+    text,
+  )?.groups;
+  const { traffic = "", ...others } = groups ?? {};
+  if (traffic === "all") return others;
+  if (portlessProtocols.some((name) => name === traffic)) return { ...others, protocol: traffic };
+  const ports = /^(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?$/.exec(traffic)?.groups;
+  return ports === undefined ? { port: text } : { ...others, ...ports };
 }
 
 /** Parses a valid rule such as `allow 22/tcp from 10.0.0.0/8`. */
 export const parseRule = (text: string): FirewallRule => ruleFromSettings(parseRuleSettings(text));
 
-export const isCatchAll = ({ port, source }: FirewallRule): boolean =>
-  port === undefined && source === undefined;
+export const isCatchAll = (rule: FirewallRule): boolean =>
+  matchesAllProtocols(rule) && rule.source === undefined;
 
 export const isIPv6 = ({ source }: FirewallRule): boolean => source?.includes(":") === true;
 
@@ -117,12 +131,14 @@ export const isSameList = (a: readonly FirewallRule[], b: readonly FirewallRule[
 
 /**
  * Returns a number that is higher for rules that are evaluated first. Longer source prefixes rank highest. Ties are
- * broken by port (a single port, then a range, then all ports), and then by action (blocking, limiting, allowing). The
+ * broken by port (a single port, then a range or protocol, then all traffic), and then by action (blocking, limiting, allowing). The
  * rules of the ordered list rank above all of these.
  */
-export function getPrecedence({ action, port, source, position }: FirewallRule): number {
+export function getPrecedence(rule: FirewallRule): number {
+  const { action, port, source, position } = rule;
   if (position !== undefined) return listPrecedence - position;
-  const byPort = port === undefined ? 0 : port.includes("-") ? 1 : 2;
+  const isSinglePort = port !== undefined && !port.includes("-");
+  const byPort = matchesAllProtocols(rule) ? 0 : isSinglePort ? 2 : 1;
   // The result is also a firewalld priority, which must be an integer, but only ufw has limit rules.
   const byAction = { allow: 0, limit: 0.5, deny: 1, reject: 1 }[action];
   return ((parseIpNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + byAction;
@@ -137,7 +153,8 @@ function parsePortRange(port: string): readonly [first: number, last: number] {
 }
 
 function coversPorts(outer: FirewallRule, inner: FirewallRule): boolean {
-  if (outer.port === undefined) return true;
+  if (matchesAllProtocols(outer)) return true;
+  if (outer.port === undefined) return getPortlessProtocol(outer) === getPortlessProtocol(inner);
   if (inner.port === undefined || inner.protocol !== outer.protocol) return false;
   const [first, last] = parsePortRange(outer.port);
   return parsePortRange(inner.port).every((port) => first <= port && port <= last);
@@ -158,7 +175,7 @@ export const coversRule = (outer: FirewallRule, inner: FirewallRule): boolean =>
 /** Checks whether some connection matches both rules. */
 export function rulesOverlap(a: FirewallRule, b: FirewallRule): boolean {
   if (!coversSource(a, b) && !coversSource(b, a)) return false;
-  if (a.port === undefined || b.port === undefined) return true;
+  if (a.port === undefined || b.port === undefined) return coversPorts(a, b) || coversPorts(b, a);
   const [[firstA, lastA], [firstB, lastB]] = [parsePortRange(a.port), parsePortRange(b.port)];
   return a.protocol === b.protocol && firstA <= lastB && firstB <= lastA;
 }

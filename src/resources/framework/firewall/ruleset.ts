@@ -1,6 +1,7 @@
 /** @module Parses the kernel's ruleset, whichever program has loaded it, into sources, ports, verdicts and jumps. */
 import { type Script, script } from "../../../host/shell/script.ts";
 import type { Sections } from "../query-output-sections.ts";
+import { findPortlessProtocol } from "./protocols.ts";
 import { actionByVerdict, type FirewallRule } from "./rule.ts";
 
 /** A script fragment that prints the ruleset. Without counters and the elements of named sets, nft's part stays small. */
@@ -84,10 +85,18 @@ function parseStatement(text: string): Statement {
     /^(.*?)(?<!\S)(accept|drop|reject|return|jump|goto|dnat)\b/.exec(rest) ?? [];
   const action = actionByVerdict[verdict] ?? "allow";
   const rules = protocols.flatMap((protocol) =>
-    sources.flatMap((source) =>
-      ports.map((port) => ({ action, source, protocol, port: port ?? (protocol && "1-65535") })),
-    ),
+    sources.flatMap((source) => ports.map((port) => ({ action, source, ...toTraffic(protocol, port) }))),
   );
   const targets = rest.match(/(?<=\b(?:jump|goto) )[^\s,]+/g) ?? [];
   return { text, rules, verdict, targets, isConditional: matches.replace(alwaysTrue, "").trim() !== "" };
+}
+
+/** Converts the protocol and port of a statement. Any protocol that rules cannot name counts as a range of ports. */
+function toTraffic(
+  protocol: string | undefined,
+  port: string | undefined,
+): Pick<FirewallRule, "protocol" | "port"> {
+  const portless = findPortlessProtocol(protocol);
+  if (portless !== undefined) return { protocol: portless, port };
+  return { protocol, port: port ?? (protocol && "1-65535") };
 }

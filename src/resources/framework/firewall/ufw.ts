@@ -6,6 +6,7 @@
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { rollbackDirectory } from "../../../host/shell/unconfirmed-change.ts";
 import type { FirewallBackend, FirewallChange, FirewallRuleEdit, OrderedRuleList } from "./firewall.ts";
+import { findPortlessProtocol } from "./protocols.ts";
 import {
   actionByVerdict,
   type FirewallRule,
@@ -17,6 +18,7 @@ import {
   isIPv6,
   isSameList,
   listComment,
+  matchesAllProtocols,
   normaliseNetwork,
   ruleFromSettings,
 } from "./rule.ts";
@@ -212,7 +214,7 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
     const isPlain =
       hasNoExtras &&
       rules.length === 1 &&
-      (ports === "any") === (protocol === "any") &&
+      (ports === "any") === (protocol === "any" || findPortlessProtocol(protocol) !== undefined) &&
       !isCatchAll(rules[0]!);
     // ufw lists all tuples of an application profile as one numbered entry.
     const key = rest.length > 1 ? [destination, source, ...rest].join() : line;
@@ -229,32 +231,29 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
 }
 
 function parseIptablesRule(line: string): readonly FirewallRule[] {
-  const [, source, protocol, port, target] =
-    /^-A \S+ (?:-s (\S+) )?(?:-p (tcp|udp) -m \w+ --dports? ([\d:]+) )?-j (ACCEPT|DROP|REJECT|ufw6?-user-limit-accept)\b/.exec(
+  const [, source, withPort, port, named, target] =
+    /^-A \S+ (?:-s (\S+) )?(?:-p (tcp|udp) -m \w+ --dports? ([\d:]+) |-p (\w+) )?-j (ACCEPT|DROP|REJECT|ufw6?-user-limit-accept)\b/.exec(
       line,
     ) ?? [];
-  return target === undefined
-    ? []
-    : [
-        {
-          action: actionByVerdict[target.toLowerCase()] ?? "limit",
-          port: port?.replace(":", "-"),
-          protocol,
-          source: source && normaliseNetwork(source),
-        },
-      ];
+  const protocol = withPort ?? findPortlessProtocol(named);
+  if (target === undefined || (named !== undefined && protocol === undefined)) return [];
+  return [
+    {
+      action: actionByVerdict[target.toLowerCase()] ?? "limit",
+      port: port?.replace(":", "-"),
+      protocol,
+      source: source && normaliseNetwork(source),
+    },
+  ];
 }
 
-const toUfwArguments = (
-  { action, port, protocol, source }: FirewallRule,
-  anywhere = "any",
-  log?: string,
-): readonly string[] => [
-  action,
+const toUfwArguments = (rule: FirewallRule, anywhere = "any", log?: string): readonly string[] => [
+  rule.action,
   ...(log === undefined ? [] : [log]),
   "from",
-  source ?? anywhere,
-  ...(port === undefined ? [] : ["to", "any", "port", port.replace("-", ":"), "proto", protocol!]),
+  rule.source ?? anywhere,
+  ...(rule.port === undefined ? [] : ["to", "any", "port", rule.port.replace("-", ":")]),
+  ...(matchesAllProtocols(rule) ? [] : ["proto", rule.protocol!]),
 ];
 
 /**
