@@ -45,7 +45,7 @@ export function defineComparisons(
       reference,
     );
     const file = join(root, "transcript.txt");
-    writeFileSync(file, transcript);
+    writeFileSync(file, [transcript, ...violations].join("\n"));
     expect(violations.join("\n"), `${runner.title}, see ${file}`).toBe("");
     rmSync(root, { recursive: true });
     return records;

@@ -82,9 +82,10 @@ function judge(
           : ["failed", "applied"]
         : [fault || isBad ? "failed" : "applied"];
   if (!allowed.includes(actual.outcome)) return [`the outcome is "${actual.outcome}", not "${allowed[0]}"`];
+  const hasFailed = actual.outcome !== "applied";
   return (expected?.hosts ?? []).flatMap((host, index) =>
-    actual.outcome === "applied" || isComparable(apply, actual, index)
-      ? compareHosts(host, actual.hosts[index]!).map((text) => `host ${index + 1}: ${text}`)
+    !hasFailed || isComparable(apply, actual, index)
+      ? compareHosts(host, actual.hosts[index]!, hasFailed).map((text) => `host ${index + 1}: ${text}`)
       : [],
   );
 }
