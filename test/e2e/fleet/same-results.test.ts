@@ -214,7 +214,7 @@ describeLab("a sharded run", () => {
     });
 
     test("when a command prints the secrets of earlier stages", async () => {
-      const { write, apply } = await createTwins(servers);
+      const { write, start, forBoth, compareStates } = await createTwins(servers);
       const steps =
         step("hidden", "file", 'path = "/srv/printed/a" ; secret_content = "write-only-hunter22"') +
         step(
@@ -225,9 +225,23 @@ describeLab("a sharded run", () => {
         step("given", "file", 'path = "/srv/printed/c" ; mode = "0600" ; content = var.token') +
         command("print", "grep -h . /srv/printed/* >&2; false");
       write(`variable "token" {\nsensitive = true\n}\n${circuit("web", steps)}`);
-      const output = await apply("-var=token=variable-hunter22", 1);
+      const [single, sharded] = await forBoth(
+        (twin) => start(twin, "apply -auto-approve -expand -var=token=variable-hunter22").ended,
+      );
+      // The output of a shard is stored before it is printed, so the advice for seeing it unmasked differs.
+      const advice = /To see the masked output,.*?-show-sensitive(\sfor\sit)?\./gs;
+      expect(single.output).toContain("To see the masked output, use -show-sensitive.");
+      expect(sharded.output).toContain("To see the masked output, run the command on the host.");
+      const output = compareResults(
+        [
+          { ...single, output: single.output.replace(advice, "") },
+          { ...sharded, output: sharded.output.replace(advice, "") },
+        ],
+        1,
+      );
       expect(output).toContain("(sensitive value)");
       expect(output).not.toContain("hunter22");
+      await compareStates();
     });
 
     test("when the key needs a passphrase", longTest, async () => {
