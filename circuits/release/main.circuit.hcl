@@ -111,7 +111,7 @@ circuit "release" {
     lifecycle {
       precondition {
         condition     = anytrue([var.migrate == null, local.is_migrated, local.is_adopted, try(step.migrate[var.release].ran == true, false)])
-        error_message = "The migration of release ${var.release} has not run, so ${host.name} cannot switch to it. The migration runs on the host of the circuit's run_once steps, usually the first one, so enable the module there and do not exclude that host with -limit."
+        error_message = "The migration of release ${var.release} has not run, so ${host.name} cannot switch to it. The migration runs on the host of the circuit's run_once steps, usually the first one, so enable the module there. If that host is down or excluded, pass -run-once-on=${host.name}."
       }
     }
   }

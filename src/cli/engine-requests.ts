@@ -17,6 +17,7 @@ import type {
   FleetOption,
   LockOption,
   PlanModeOption,
+  runOnceOn,
   StateOption,
   TargetingOption,
 } from "./command-line/shared-options.ts";
@@ -80,6 +81,7 @@ export function getSelectionNames(options: ParsedOptions<never>): RunFilterOptio
     exclude: splitPatterns(names("exclude")),
     withEarlier: options.declaring<TargetingOption>("with-earlier")?.flag("with-earlier") ?? false,
     limit: splitPatterns(names("limit")),
+    runOnceOn: options.declaring<typeof runOnceOn>("run-once-on")?.value("run-once-on") ?? "",
   };
 }
 

@@ -74,6 +74,7 @@ import type { ProcedureSummary } from "./procedure-model.ts";
 import { withModulePaths } from "./source/module-paths.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 import { findGaps } from "./source/syntax-error-ranges.ts";
+import { withTargetSets } from "./source/target-lists.ts";
 import { prepareJinjaSteps } from "./templates/prepare-jinja-steps.ts";
 
 export interface CompileOptions {
@@ -181,12 +182,13 @@ function createContext(parsed: ParsedSources, options: CompileOptions): CompileC
   return { ...declarationContext, options, files, diagnostics, incomplete, gaps };
 }
 
-/** Pass 1: rewrites module paths, Jinja templates and `circuit.NAME` references as ordinary expressions. */
+/** Pass 1: rewrites module paths, lists of targets, Jinja templates and `circuit.NAME` references as ordinary expressions. */
 function expandSources(files: readonly ParsedFile[], context: CompileContext): ExpandedSources {
   const { kinds, isModule = false } = context.options;
   const withPaths = isModule ? withModulePaths(files, kinds) : files;
   const withTemplates = prepareJinjaSteps(withPaths, { ...context, isModule });
-  const { sources: withSteps, stepReferences } = resolveCircuitSteps(withTemplates, context);
+  const withTargets = withTargetSets(withTemplates, context.procedure);
+  const { sources: withSteps, stepReferences } = resolveCircuitSteps(withTargets, context);
   const { sources, references: hostsReferences } = resolveCircuitHosts(withSteps, context);
   return { sources, hostsReferences, stepReferences };
 }

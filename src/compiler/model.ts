@@ -271,6 +271,10 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
    * with SSH settings.
    */
   readonly runOn?: Expression | undefined;
+  /** Set if `run_on` lists several hosts. The targets are then the own keys, or the keys of a shared handler. */
+  readonly hasTargets?: true;
+  /** Set if an instance is left out of a run while its target is unreachable. */
+  readonly skipsDownTargets?: true;
   /** Set if {@link runOn} is looked up among the hosts of all circuits, instead of only the circuit's own hosts. */
   readonly mayLeaveCircuit?: true;
   /** The computed attributes that expressions read, or `*` if one of them uses the whole object. Absent if there are none. */

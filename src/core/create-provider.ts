@@ -54,6 +54,7 @@ import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { maskRequest } from "./hosts/mask-request.ts";
 import { createSecretMasker, type Unmasking } from "./hosts/secret-masker.ts";
+import { withTargetFailures } from "./hosts/target-failures.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
 import { finishHolds, recordFailure } from "./network/finish-holds.ts";
@@ -200,7 +201,7 @@ export function createProvider({
       const advised = withBecomeAdvice(
         context.configured.now,
         request,
-        addCopyReports(context, copyReports, response),
+        withTargetFailures(addCopyReports(context, copyReports, response), isNull(planned) ? prior : planned),
       );
       const diagnostics = [
         ...advised.diagnostics.map(withoutFailureCause),
@@ -295,7 +296,9 @@ export function createProvider({
       const read = await refreshWithLateRemovals(context, request, track(refreshInstance(context, request)));
       storedGroups.compare(request.private, login ?? getSshBlock(current), request.host);
       const recorded = storedGroups.record(getKind(type), read, request.host);
-      return masks.response(withFreezeWarning(context, recorded, current, login));
+      return masks.response(
+        withTargetFailures(withFreezeWarning(context, recorded, current, login), current),
+      );
     },
     async readFreeze(login, isFresh) {
       const session = findSession(context, login);
@@ -317,7 +320,8 @@ export function createProvider({
       storedGroups.compare(request.priorPrivate, getSshBlock(prior));
       const planning = planOnCurrentHost(context, request);
       const response = await (isNull(config) ? planning : track(planning));
-      return masks.response(withFreezeWarning(context, response, config), [response.planned]);
+      const explained = withTargetFailures(withFreezeWarning(context, response, config), response.planned);
+      return masks.response(explained, [response.planned]);
     },
     recordUnplanned(request, planned) {
       const kind = getKind(request.type);

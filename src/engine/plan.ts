@@ -77,6 +77,8 @@ export type SelectedStepAndHostCounts = Readonly<
 > & {
   /** The unreachable hosts that were excluded because of `on_unreachable = "skip"`. */
   readonly skipped?: readonly string[];
+  /** The unreachable hosts in `run_on` lists, on which instances were left out. */
+  readonly downTargets?: readonly string[];
   /** The hosts that `-keep-going` has excluded because of their errors. */
   readonly failed?: readonly string[];
   /** Whether an instance of a selected step is excluded on a selected host, which the counts do not show. */

@@ -5,7 +5,7 @@ import { filterVisibleOptions, type OptionSpec } from "./option.ts";
 const sections = Object.entries({
   Options: "auto-approve var var-file limit step ask-become-pass",
   "Selection options": "tags skip-tags circuit target exclude with-earlier",
-  "Planning options": "replace adopt destroy refresh-only refresh keep-going",
+  "Planning options": "replace adopt destroy refresh-only refresh keep-going run-once-on",
   "Output options": "expand json format out plan-json diff show-replace-steps compact-warnings v log",
   "Analyzer options": "analyzer findings allow-analyzer-overrides",
   "Execution options": "engine parallelism state lock-timeout input no-exec",

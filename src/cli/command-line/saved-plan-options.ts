@@ -37,6 +37,7 @@ export function checkSavedPlanOptions(
   const given = [
     ...planningLists.filter((name) => options.list(name).length > 0),
     ...planningFlags.filter((name) => options.flag(name)),
+    ...(options.value("run-once-on") === undefined ? [] : ["run-once-on"]),
     ...(options.flag("refresh") ? [] : ["refresh=false"]),
   ];
   return createConflictError(given, path);

@@ -287,11 +287,20 @@ export const keepGoing = flag(
   "If reading or planning a host fails, continue with the other hosts, and exit with an error",
 );
 
+export const runOnceOn: SingleValueOptionSpec<"run-once-on"> = {
+  kind: "value",
+  name: "run-once-on",
+  value: "HOST",
+  description:
+    "Run the run_once steps of this host's circuits on it, for example because their usual host is down",
+};
+
 /** The options that `plan`, `apply` and `destroy` share. */
 export const runOptions = [
   ...sessionOptions,
   ...selectionOptions,
   keepGoing,
+  runOnceOn,
   flag("refresh", "Plan from the stored state without reading the hosts", true),
   {
     kind: "list",

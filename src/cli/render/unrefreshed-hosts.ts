@@ -3,10 +3,14 @@
  * options such as `-limit` exclude are not counted.
  */
 
+import { isDelegated } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
 import { kinds } from "../../resources/index.ts";
+import { containsAnyMark } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { compareText } from "../../values/set-order.ts";
 import { isNull } from "../../values/value.ts";
@@ -21,7 +25,7 @@ export interface UnrefreshedHosts {
 
 export function findUnreadHosts(changes: readonly PlannedChange[]): UnrefreshedHosts {
   const read = collectHosts(changes.filter(isRead));
-  const unread = [...collectHosts(changes.filter((change) => change.unread))].sort(compareText);
+  const unread = [...collectMachines(changes.filter((change) => change.unread))].sort(compareText);
   return {
     fullyUnread: unread.filter((host) => !read.has(host)),
     partlyUnread: unread.filter((host) => read.has(host)),
@@ -73,7 +77,7 @@ function findUnreadAfterApply(
  * could reach. Returns an empty string if all hosts were reached.
  */
 export function describeUnreadAfterApply(plan: Pick<Plan, "changes">, outcome: ApplyOutcome): string {
-  const wholly = [...collectHosts(findUnreadAfterApply(plan, outcome))].sort(compareText);
+  const wholly = [...collectMachines(findUnreadAfterApply(plan, outcome))].sort(compareText);
   return describeUnreadHosts({ fullyUnread: wholly, partlyUnread: [] }, collectHosts(plan.changes).size);
 }
 
@@ -123,6 +127,19 @@ const formatUnreadSentence = (hosts: readonly string[], all: number, how: string
   hosts.length === 0
     ? ""
     : ` ${hosts.length} of ${formatHostCount(all)} ${hosts.length === 1 ? "was" : "were"} ${how}: ${formatNameList(hosts)}.`;
+
+/** Names the machines that changes connect to. With `run_on`, that is the target and not the change's own host. */
+function collectMachines(changes: readonly PlannedChange[]): Set<string> {
+  const nameTarget = ({ before, after }: PlannedChange): string | undefined => {
+    const object = isNull(after) ? before : after;
+    const address = isDelegated(object) ? getPath(object, at("ssh", "address")) : undefined;
+    if (address === undefined) return undefined;
+    return typeof address.data === "string" && !containsAnyMark(address)
+      ? `the run_on target ${address.data}`
+      : "a run_on target";
+  };
+  return new Set(changes.flatMap((change) => nameTarget(change) ?? change.host ?? []));
+}
 
 export function collectHosts(changes: readonly PlannedChange[]): Set<string> {
   const hosts = new Set<string>();

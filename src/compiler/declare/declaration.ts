@@ -8,6 +8,7 @@ import { memoize } from "../../values/memoize.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
 import type { ProcedureStepRole } from "../procedure-model.ts";
+import type { Delegation } from "./delegation.ts";
 
 /** The subset of a resource type's definition that the compiler needs. */
 export type ResourceTypeDeclaration = Pick<Kind, "role" | "name" | "type" | "schema"> &
@@ -151,7 +152,7 @@ export type SshDeclaration =
       readonly attributes?: ReadonlySet<string> | undefined;
     };
 
-interface StepOrHandlerDeclaration {
+interface StepOrHandlerDeclaration extends Delegation {
   readonly name: string;
   readonly nameRange: SourceRange;
   readonly block: Block;
@@ -165,15 +166,12 @@ interface StepOrHandlerDeclaration {
   readonly description?: string | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly ssh: SshDeclaration | undefined;
-  /**
-   * The `run_on` argument, which delegates the work to another host. It is a host name or an object with SSH settings.
-   */
-  readonly runOn: Expression | undefined;
   /** The attributes that the value of `run_on` may have, if its type is known at compile time. */
   readonly runOnAttributes?: ReadonlySet<string> | undefined;
 }
 
 export interface StepDeclaration extends StepOrHandlerDeclaration {
+  /** The `for_each` argument, or else the targets. */
   readonly forEach: Expression | undefined;
   readonly when: Attribute | undefined;
   /** Whether the step runs on one host only, like Ansible's `run_once`. */

@@ -12,6 +12,7 @@ import { checkBoolean } from "../check/literal-values.ts";
 import { declareAllowances } from "./allow-findings.ts";
 import { readBody } from "./body-reader.ts";
 import type { HandlerDeclaration, KindRegistry } from "./declaration.ts";
+import { declareDelegation, delegationArguments } from "./delegation.ts";
 import { checkBlockTypes, declareHandlerChecks, isCheckBlock } from "./handler-checks.ts";
 import { readNameLabel } from "./labels.ts";
 import { declareKind, findKindSettingAdvice } from "./resource-type-block.ts";
@@ -21,7 +22,7 @@ import { readDescription } from "./step.ts";
 export const handlerArguments = [
   "description",
   "when",
-  "run_on",
+  ...delegationArguments,
   "expose",
   "restore_on_failure",
   "ssh",
@@ -76,7 +77,7 @@ export function declareHandler(
     description: readDescription(attributes.get("description"), report),
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes, logins, "a handler", report),
-    runOn: attributes.get("run_on")?.expression,
+    ...declareDelegation(attributes, report),
     when,
     isExposed: readFlag("expose", attributes, report) !== undefined,
     restoreOnFailure: readFlag("restore_on_failure", attributes, report),
@@ -136,7 +137,7 @@ const reportStepOnlyBlock = ({ type, typeRange }: Block, report: DiagnosticCallb
 function getArgumentAdvice(name: string): string | undefined {
   switch (name) {
     case "for_each":
-      return "A handler has one instance per host.";
+      return "A handler has one instance per host. To run it on several other hosts, list them in run_on.";
     case "notify":
       return "Only steps can notify handlers. To run a step after a handler, add depends_on = [handler.NAME] to the step.";
     case "run_once":

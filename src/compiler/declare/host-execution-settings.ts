@@ -70,7 +70,7 @@ function declareRollout(block: Block, report: DiagnosticCallback): Rollout {
  * Reads a setting that must be one of a few literal strings. It cannot be an expression because it controls the
  * execution order.
  */
-function readKeyword<W extends string>(
+export function readKeyword<W extends string>(
   attribute: Attribute | undefined,
   words: readonly W[],
   report: DiagnosticCallback,

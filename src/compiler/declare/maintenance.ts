@@ -12,6 +12,7 @@ import type {
   ModuleCallDeclaration,
   StepDeclaration,
 } from "./declaration.ts";
+import { declareDelegation, delegationArguments } from "./delegation.ts";
 import { readNameLabel, removeDuplicateNames } from "./labels.ts";
 import { readReferenceList } from "./reference-list.ts";
 import { declareKind } from "./resource-type-block.ts";
@@ -26,7 +27,7 @@ export const maintenanceRules: BlockBodySchema = {
     actionArguments.includes(name) ? 'Move this argument into a "before" or "after" block.' : undefined,
 };
 
-const actionArguments = ["run_on", "when", "ssh", "allow_findings", ...trustSettings];
+const actionArguments = [...delegationArguments, "when", "ssh", "allow_findings", ...trustSettings];
 
 export const actionRules: BlockBodySchema = {
   where: "a maintenance action",
@@ -96,6 +97,7 @@ function declareAction(
   const others = blocks.filter(({ type }) => type !== "ssh");
   // A kind from a plug-in program lacks the `maintenance` setting, so its resource cannot run on deletion.
   const usable = new Map([...kinds].filter(([, { schema }]) => "maintenance" in schema.attributes));
+  const delegation = declareDelegation(attributes, report);
   return {
     name: `${parent}/${name.value}`,
     nameRange: name,
@@ -104,8 +106,9 @@ function declareAction(
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes, logins, "a maintenance action", report),
     when: attributes.get("when"),
-    runOn: attributes.get("run_on")?.expression,
     ...plainStepSettings,
+    ...delegation,
+    forEach: delegation.targets,
   };
 }
 

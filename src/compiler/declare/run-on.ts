@@ -64,7 +64,7 @@ export function resolveRunOn(
       errorDiagnostic(
         "invalid-run-on",
         `"run_on" cannot be ${kind}`,
-        'The value must be the name of a host, or an object such as { address = "192.0.2.9" }. Omit run_on to run the step directly on each host.',
+        'The value must be the name of a host, a list of such names, or an object such as { address = "192.0.2.9" }. Omit run_on to run the step directly on each host.',
         { range: runOn },
       ),
     );

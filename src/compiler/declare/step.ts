@@ -15,6 +15,7 @@ import { taskKeywordAdvice } from "./ansible-keywords.ts";
 import { type BlockBodySchema, readBody, readSingleBlock } from "./body-reader.ts";
 import { checkLifecycle } from "./conditions.ts";
 import type { HandlerNotification, KindRegistry, StepDeclaration } from "./declaration.ts";
+import { declareDelegation, delegationArguments } from "./delegation.ts";
 import { restoreAdvice } from "./handler-checks.ts";
 import { readNameLabel } from "./labels.ts";
 import { readReferenceList } from "./reference-list.ts";
@@ -28,7 +29,7 @@ export const stepArguments = [
   "when",
   "sequential",
   "run_once",
-  "run_on",
+  ...delegationArguments,
   "notify",
   "on_remove",
   "ignore_errors",
@@ -68,6 +69,7 @@ export function declareStep(
     [...stepArguments, ...stepBlocks],
   );
   if (notify !== undefined && isLiveRead(action.kind)) report(notifyingReadError(notify));
+  const delegation = declareDelegation(attributes, report);
   return {
     name: name.value,
     nameRange: name,
@@ -76,11 +78,11 @@ export function declareStep(
     description: readDescription(attributes.get("description"), report),
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes, ofType("ssh"), "a step", report),
-    forEach: forEach?.expression,
+    forEach: forEach?.expression ?? delegation.targets,
     when: attributes.get("when"),
     runOnce: readLiteralFlag(attributes.get("run_once"), report),
     ...(sequential && { isSequential: readLiteralFlag(sequential, report) }),
-    runOn: attributes.get("run_on")?.expression,
+    ...delegation,
     drift,
     retries: retries === undefined ? undefined : declareRetries(retries, report),
     ignoreErrors,

@@ -3,9 +3,11 @@
  * generates a local value that maps each usable name to a login. A login refers to the secrets of the circuit that
  * defines the host, so one circuit's secrets are never sent to the hosts of another.
  */
+
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { dependsOnCircuitMember } from "../check/provider-dependency.ts";
 import type { CircuitDeclaration, SshDeclaration } from "../declare/declaration.ts";
+import { isTargetName } from "../declare/delegation.ts";
 import { delegationHostsLocalName, hostsLocalName } from "../generated-names.ts";
 import { createSecretScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
@@ -66,7 +68,9 @@ export function findDelegationHosts(
       return getOthers().flatMap(({ hosts }) => hosts.names ?? []);
     },
     mayName,
-    needsLookup: (runOn, ssh) => mayName(runOn) && !mayHaveSecrets(ssh),
+    // The secrets of a member are stored for each of its hosts, but not for each of several targets.
+    needsLookup: (runOn, ssh) =>
+      (isTargetName(runOn) ? !own.circuit.isCalled : mayName(runOn)) && !mayHaveSecrets(ssh),
     reference(build) {
       isReferenced = true;
       return build.path("local", delegationHostsLocalName(own.circuit.name));
@@ -81,7 +85,7 @@ export function findDelegationHosts(
       });
       const expression = build.call(
         "merge",
-        indexOtherHosts(build.call("concat", ...logins), build),
+        indexOtherHosts(logins.length === 0 ? build.tuple([]) : build.call("concat", ...logins), build),
         buildOwnHosts(own, secrets, build),
       );
       return [{ name: delegationHostsLocalName(own.circuit.name), expression, range }];

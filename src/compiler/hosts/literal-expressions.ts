@@ -53,6 +53,7 @@ export function isNeverNull(expression: Expression): boolean {
  */
 export function isKnownString(expression: Expression): boolean {
   if (expression.kind === "parentheses") return isKnownString(expression.inner);
+  if (expression.kind === "meant") return isKnownString(expression.meaning);
   if (expression.kind !== "template") return false;
   const [only, second] = expression.parts;
   return second !== undefined || only?.kind !== "interpolation";

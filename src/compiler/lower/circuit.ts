@@ -27,6 +27,7 @@ import {
 import { hostsLocalName } from "../generated-names.ts";
 import { type CurrentHostSettings, describeCurrentHosts } from "../hosts/current-hosts.ts";
 import { findDelegationHosts } from "../hosts/delegation-hosts.ts";
+import type { HostNameScope } from "../hosts/host-names.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
 import { inferAttributes, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { planSecrets } from "../hosts/secrets.ts";
@@ -70,6 +71,8 @@ export interface CircuitCompileResult {
   readonly logins: readonly Expression[];
   /** The circuit's part of the provider's `circuit_files` and `circuit_hosts` settings. */
   readonly current: CurrentHostSettings;
+  /** The declarations from which the provider's configuration can derive host names. */
+  readonly hostNameScope: HostNameScope;
 }
 
 /** The information about the enclosing module that is needed to compile a `circuit` block. */
@@ -199,6 +202,7 @@ export function lowerCircuit(
     ownLocals,
     logins: secrets.entries,
     current,
+    hostNameScope: { locals: values.locals, blocks },
     resources,
     calls,
   };

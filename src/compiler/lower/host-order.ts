@@ -57,7 +57,8 @@ export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Syntax
   // If `rollout.first` is null or invalid, treat it as an empty list. Invalid values are reported later, when the
   // rollout is evaluated.
   const orNone = build.call("try", named, build.tuple([]));
-  return build.call("distinct", build.call("flatten", build.tuple([orNone, byName])));
+  const names = build.call("distinct", build.call("flatten", build.tuple([orNone, byName])));
+  return withKeptHostFirst(circuit.name, names, build);
 }
 
 /** Checks whether `rollout.first` is a literal list of host and group names, which need no pattern matching. */

@@ -12,10 +12,13 @@ import { maintenanceRecordType } from "../../revision/handlers/maintenance-actio
 import type { KindRegistry, MaintenanceDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { plainStepSettings } from "../declare/maintenance.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
-import { selectMembers } from "./scope.ts";
+import { resolveExpression } from "./resolve-references.ts";
+import { createHostScope, selectMembers } from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
+import { buildStepTriggers } from "./step-instances.ts";
 import { lowerStep, withAttribute } from "./step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
+import { buildNamesWithTargets, buildNameWithTarget, forTargetInstance } from "./target-instances.ts";
 import { buildWatchedRevisions } from "./watched-revisions.ts";
 
 /**
@@ -51,23 +54,36 @@ function lowerBlock(
     .toReversed()
     .flatMap((action) => lowerAction(action, "before", watched, context) ?? []);
   const after: Resource[] = [];
+  let triggers = buildFirstTriggers(block, watched, context, build);
   for (const action of block.after) {
-    const causes = after.length > 0 ? after.slice(-1) : before;
-    // A `before` action keeps its revision while its condition is false.
-    const mayLackCause = after.length === 0 && block.before.every(({ when }) => when !== undefined);
-    const triggers = [
-      ...causes.map((cause) => buildRevision(cause, build)),
-      ...(mayLackCause ? watched : []),
-    ];
     const resource = lowerAction(action, "after", triggers, context);
-    if (resource !== undefined) after.push(resource);
+    if (resource === undefined) continue;
+    after.push(resource);
+    // An action may have no targets, or none in this run, so the next one cannot rely on it alone.
+    triggers = [...buildRevisions(action, context, build), ...(action.targets ? triggers : [])];
   }
   const record = lowerRecord(block, context, kinds);
   return [...before, ...after, ...(record === undefined ? [] : [record])];
 }
 
-const buildRevision = ({ type, name }: Resource, build: SyntaxNodeBuilder): Expression =>
-  build.attributeOf(build.index(build.path(type, name), build.path("each", "key")), "revision");
+/** Builds the triggers of the first `after` action. */
+function buildFirstTriggers(
+  { before }: MaintenanceDeclaration,
+  watched: readonly Expression[],
+  context: StepCompileContext,
+  build: SyntaxNodeBuilder,
+): readonly Expression[] {
+  // A `before` action keeps its revision while its condition is false.
+  const mayLackCause = before.every(({ when, targets }) => when !== undefined || targets !== undefined);
+  const causes = before.toReversed().flatMap((action) => buildRevisions(action, context, build));
+  return mayLackCause ? [...causes, ...watched] : causes;
+}
+
+const buildRevisions = (
+  action: StepDeclaration,
+  context: StepCompileContext,
+  build: SyntaxNodeBuilder,
+): readonly Expression[] => [buildStepTriggers(action, context, build)?.revisions ?? []].flat();
 
 function lowerAction(
   action: StepDeclaration,
@@ -76,11 +92,15 @@ function lowerAction(
   context: StepCompileContext,
 ): Resource | undefined {
   const build = buildAt(action.nameRange);
-  const name = build.string(`${context.circuit.name}/${action.name}`);
-  const identity = build.object({ phase: build.string(phase), name, host: build.path("each", "key") });
+  const path = `${context.circuit.name}/${action.name}`;
+  const name = action.targets
+    ? buildNameWithTarget(path, build.path("each", "value", "key"), build)
+    : build.string(path);
+  const adapt = action.targets ? forTargetInstance : (expression: Expression) => expression;
+  const identity = build.object({ phase: build.string(phase), name, host: adapt(build.path("each", "key")) });
   const generated = [
     build.attribute("maintenance", identity),
-    build.attribute("triggers", build.tuple(triggers)),
+    build.attribute("triggers", build.tuple(triggers.map(adapt))),
   ];
   return lowerAsHandler(action, phase, generated, context);
 }
@@ -103,11 +123,31 @@ function lowerRecord(
     runOn: undefined,
     ...plainStepSettings,
   };
-  const actions = build.tuple(after.map((action) => build.string(action.name)));
+  const names = build.tuple(after.map((action) => buildRecordedNames(action, context)));
+  const actions = after.some(({ targets }) => targets) ? build.call("flatten", names) : names;
   return lowerAsHandler(record, "record", [build.attribute("actions", actions)], context);
 }
 
-/** Compiles an action like a step, because it has one instance for each host even if `run_on` delegates it. */
+/** Builds the name of an `after` action for the record, or the list of its names on all targets. */
+function buildRecordedNames(
+  { name, nameRange, targets }: StepDeclaration,
+  { circuit, facts }: StepCompileContext,
+): Expression {
+  if (targets === undefined) return buildAt(nameRange).string(name);
+  const scope = createHostScope({
+    circuit,
+    facts,
+    where: "the circuit",
+    ...selectMembers(circuit, () => true),
+  });
+  // Errors in the list are reported with the action.
+  return buildNamesWithTargets(
+    name,
+    resolveExpression(targets, scope, () => undefined),
+  );
+}
+
+/** Compiles an action like a step, because it has instances for each host even if `run_on` delegates it. */
 function lowerAsHandler(
   action: StepDeclaration,
   maintenance: NonNullable<ResourceOrigin["maintenance"]>,

@@ -53,6 +53,7 @@ export function buildMemberLogin(
     hosts.names !== undefined &&
     delegation.mayName(runOn);
   if (isRefused) report(ownSecretsError(runOn));
+  if (member.targets !== undefined && !circuit.isCalled) report(secretsForTargetsError(member.targets));
   const host =
     runOn === undefined || isRefused
       ? circuitHostTarget(hosts, scope.host)
@@ -90,5 +91,13 @@ const ownSecretsError = (range: Expression) =>
     "invalid-run-on",
     "Unsupported login secret for a host of another circuit",
     'A host of another circuit is reached with the login secrets of that circuit. Move the secrets from this "ssh" block to that circuit, or set run_on to an object such as { address = "192.0.2.9" }.',
+    { range },
+  );
+
+const secretsForTargetsError = (range: Expression) =>
+  errorDiagnostic(
+    "invalid-run-on",
+    "Unsupported login secret for a list in run_on",
+    'Each host in the list is reached with the login secrets of its own circuit. Move the secrets there, and set only other settings in an "ssh" block here.',
     { range },
   );

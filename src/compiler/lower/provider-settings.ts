@@ -18,6 +18,7 @@ import { buildCredentialMaps } from "./credentials/step-credentials.ts";
 import { buildSecretSettings } from "./secret-settings.ts";
 import { buildHostChangeSettings } from "./step-addresses.ts";
 import { buildAt } from "./syntax-builder.ts";
+import { buildListedNames } from "./target-instances.ts";
 
 /**
  * Builds the provider's `maintenance_actions` and its arguments that start with `circuit_`, omitting the empty ones.
@@ -79,7 +80,7 @@ export function buildProviderSettings(
     ...hostChanges,
     ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
     ...buildMergedMap("circuit_groups", groups),
-    ...(isModule ? [] : buildActionList(declared)),
+    ...(isModule ? [] : buildActionList(circuits, declared)),
     ...(isModule || circuits.some(({ circuit }) => circuit.isCalled)
       ? []
       : buildSecretSettings(declared, kinds)),
@@ -151,12 +152,27 @@ function buildForgettingCircuits(circuits: readonly CircuitCompileResult[]): Att
   );
 }
 
-function buildActionList(declared: Pick<Configuration, "resources" | "modules">): readonly Attribute[] {
+function buildActionList(
+  circuits: readonly CircuitCompileResult[],
+  declared: Pick<Configuration, "resources" | "modules">,
+): readonly Attribute[] {
   const actions = listBeforeActions(declared);
   if (actions.length === 0) return [];
   const build = buildAt(actions[0]!.range);
-  const names = new Set(actions.map(({ origin }) => `${origin!.circuit}/${origin!.member}`));
-  return [build.attribute("maintenance_actions", build.tuple([...names].map(build.string)))];
+  const getName = ({ origin }: Resource) => `${origin!.circuit}/${origin!.member}`;
+  const { single = [], listed = [] } = Object.groupBy(actions, ({ origin }) =>
+    origin!.hasTargets ? "listed" : "single",
+  );
+  const names = [...new Set(single.map(getName))].map(build.string);
+  const lists = listed.map((action) => {
+    const isInRoot = declared.resources.includes(action);
+    const owner = isInRoot
+      ? circuits.find(({ circuit }) => circuit.name === action.origin!.circuit)
+      : undefined;
+    return buildListedNames(getName(action), action.origin!.forEach!, owner?.hostNameScope);
+  });
+  const all = build.tuple([...names, ...lists]);
+  return [build.attribute("maintenance_actions", lists.length === 0 ? all : build.call("flatten", all))];
 }
 
 const listBeforeActions = ({

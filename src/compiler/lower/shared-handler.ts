@@ -3,18 +3,23 @@
  * It has one instance for each target instead of one for each host of its circuit (rule C6).
  *
  * An instance's `each.value` is the first host that delegates to the target. Its additional attribute `origins` lists
- * the names of all such hosts.
+ * the names of all such hosts. If `run_on` is a list, `target` is the instance's element and `other_targets` has the rest.
  */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
 import { buildCallChanges } from "../calls/notify-triggers.ts";
-import type { HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
+import type { HandlerDeclaration, StepDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
 import { hostsLocalName, resourceName } from "../generated-names.ts";
 import { isKnownString, literalString } from "../hosts/literal-expressions.ts";
 import { collectBodyExpressions } from "./expressions.ts";
 import { usesTargetLogin } from "./member-login.ts";
 import { resolveExpression } from "./resolve-references.ts";
-import { type CircuitNameScope, createForEachScope, createHostScope } from "./scope.ts";
+import {
+  type CircuitNameScope,
+  createForEachScope,
+  createHostScope,
+  type ForEachExpressionBuilders,
+} from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 import type { HandlerTriggers } from "./triggers.ts";
@@ -25,11 +30,13 @@ const unnamedTargetKey = "delegate";
 type ScopeBase = Parameters<typeof createHostScope>[0];
 
 /** Checks whether a handler is shared. It is not if its action, checks, condition or `ssh` block depend on the host. */
-export function isSharedHandler({ runOn, block }: HandlerDeclaration, base: ScopeBase): boolean {
+export function isSharedHandler(handler: HandlerDeclaration, base: ScopeBase): boolean {
+  const runOn = handler.targets ?? handler.runOn;
   // A procedure decides separately for each host whether a handler runs.
   if (runOn === undefined || base.circuit.isInProcedure) return false;
-  const settings = collectBodyExpressions(block.body).filter((expression) => expression !== runOn);
-  if (settings.some((expression) => dependsOnHost(expression, base))) return false;
+  const settings = collectBodyExpressions(handler.block.body).filter((expression) => expression !== runOn);
+  const each = handler.targets && targetAsEach;
+  if (settings.some((expression) => dependsOnHost(expression, base, each))) return false;
   if (runOn.kind === "object" && dependsOnHost(runOn, base)) return false;
   // The targets become instance keys, so they must be known before any step or fact is.
   let isKnownEarly = true;
@@ -41,8 +48,17 @@ export function isSharedHandler({ runOn, block }: HandlerDeclaration, base: Scop
   return isKnownEarly;
 }
 
-/** Checks whether an expression refers to the current host, directly or through a step or a per-host value. */
-function dependsOnHost(expression: Expression, base: ScopeBase): boolean {
+const buildTarget = (build: SyntaxNodeBuilder): Expression => build.path("each", "value", "target");
+
+/** The meaning of `each` in a handler whose `run_on` is a list. */
+const targetAsEach: ForEachExpressionBuilders = { key: buildTarget, value: buildTarget };
+
+/**
+ * Checks whether an expression refers to the current host, directly or through a step or a per-host value.
+ *
+ * @param each the meaning of `each`, if that is not the host
+ */
+function dependsOnHost(expression: Expression, base: ScopeBase, each?: ForEachExpressionBuilders): boolean {
   let found = false;
   const record = (build: SyntaxNodeBuilder): Expression => {
     found = true;
@@ -52,15 +68,19 @@ function dependsOnHost(expression: Expression, base: ScopeBase): boolean {
     ...createHostScope(base),
     host: record,
     hostName: record,
-    each: { key: record, value: record },
+    each: each ?? { key: record, value: record },
   };
   resolveExpression(expression, scope, () => undefined);
   return found;
 }
 
 /** Creates the scope of a shared handler. Only `run_on` and the circuit's `ssh` settings use its `host`. */
-export const createSharedHandlerScope = (base: ScopeBase): CircuitNameScope => ({
+export const createSharedHandlerScope = (
+  { targets }: HandlerDeclaration,
+  base: ScopeBase,
+): CircuitNameScope => ({
   ...createHostScope(base),
+  ...(targets && { each: targetAsEach }),
   hostName: (build) => build.path("each", "value", "name"),
 });
 
@@ -70,6 +90,7 @@ export function buildTargets(
   base: ScopeBase,
   context: StepCompileContext,
 ): Expression {
+  if (handler.targets !== undefined) return buildListedTargets(handler.targets, base, context);
   const runOn = handler.runOn!;
   const build = buildAt(runOn);
   const hosts = build.path("hosts");
@@ -97,6 +118,61 @@ export function buildTargets(
   return build.call("merge", { ...build.object({}), items: [item] }, targets);
 }
 
+/** Builds the `for_each` of a shared handler whose `run_on` is a list. */
+function buildListedTargets(
+  written: Expression,
+  base: ScopeBase,
+  { circuit, delegation, report }: StepCompileContext,
+): Expression {
+  const build = buildAt(written);
+  const list = resolveExpression(written, createForEachScope(base), report);
+  const [target, pairs] = [build.path("target"), build.path("pairs")];
+  const key = buildQualifiedKey(target, build);
+  const own = { target, other_targets: build.call("setsubtract", list, build.tuple([target])) };
+  const ofHost = build.forTuple({
+    valueName: "target",
+    collection: list,
+    value: build.object({ key, value: build.call("merge", build.path("host"), build.object(own)) }),
+  });
+  const hosts = build.path("local", hostsLocalName(circuit.name));
+  const byKey = build.forObject({
+    valueName: "pair",
+    collection: build.call(
+      "flatten",
+      build.forTuple({ valueName: "host", collection: hosts, value: ofHost }),
+    ),
+    key: build.path("pair", "key"),
+    value: build.path("pair", "value"),
+    grouped: true,
+  });
+  const origins = build.forTuple({ valueName: "host", collection: pairs, value: build.path("host", "name") });
+  const targets = build.forObject({
+    keyName: "key",
+    valueName: "pairs",
+    collection: byKey,
+    key: build.path("key"),
+    value: build.call("merge", build.index(pairs, build.number(0)), build.object({ origins })),
+  });
+  if (circuit.isCalled || dependsOnHost(written, base)) return targets;
+  // The instances must outlive the circuit's last host, because that host's removal is a change on the targets.
+  const lasting = build.forObject({
+    valueName: "target",
+    collection: list,
+    key,
+    value: build.object({ ...own, origins: build.tuple([]) }),
+    condition: build.call("contains", build.call("keys", delegation.reference(build)), target),
+  });
+  return build.call("merge", lasting, targets);
+}
+
+/** Converts `CIRCUIT/HOST` to `HOST@CIRCUIT`, because a slash in an instance key ends the host's name. */
+const buildQualifiedKey = (target: Expression, build: SyntaxNodeBuilder): Expression =>
+  build.call(
+    "join",
+    build.string("@"),
+    build.call("reverse", build.call("split", build.string("/"), target)),
+  );
+
 /**
  * Builds the instance key for the target of `host`, which is the target's name without its circuit. If the target depends
  * on the host, `CIRCUIT/HOST` becomes `HOST@CIRCUIT` instead, because two circuits may use one name for different machines.
@@ -106,10 +182,7 @@ function buildTargetKey(runOn: Expression, base: ScopeBase, build: SyntaxNodeBui
   const text = literalString(runOn);
   if (text !== undefined) return build.string(text.slice(text.indexOf("/") + 1));
   const value = resolveExpression(runOn, createForEachScope(base), () => undefined);
-  const parts = build.call("split", build.string("/"), value);
-  const name = dependsOnHost(runOn, base)
-    ? build.call("join", build.string("@"), build.call("reverse", parts))
-    : build.call("basename", value);
+  const name = dependsOnHost(runOn, base) ? buildQualifiedKey(value, build) : build.call("basename", value);
   if (isKnownString(runOn)) return name;
   // Null selects the host itself, and an object that depends on the host may differ for each host.
   const own = build.path("host", "name");
@@ -123,10 +196,11 @@ function buildTargetKey(runOn: Expression, base: ScopeBase, build: SyntaxNodeBui
 export function buildSharedTriggers(
   handler: HandlerDeclaration,
   notifying: readonly StepOrModuleCall[],
+  base: ScopeBase,
   context: StepCompileContext,
 ): HandlerTriggers {
   const build = buildAt(handler.nameRange);
-  const all = notifying.flatMap((step) => buildOriginChanges(step, handler.runOn!, context, build) ?? []);
+  const all = notifying.flatMap((step) => buildOriginChanges(step, handler, base, build) ?? []);
   const anyApplied = build.call(
     "anytrue",
     build.call("flatten", build.tuple(all.map(({ applied }) => applied))),
@@ -152,23 +226,22 @@ const mapOrigins = (value: Expression, build: SyntaxNodeBuilder): Expression =>
 /** Builds the lists of `revision` and `applied` values that a step or module has on the origins of an instance. */
 function buildOriginChanges(
   step: StepOrModuleCall,
-  runOn: Expression,
-  { circuit }: StepCompileContext,
+  handler: HandlerDeclaration,
+  base: ScopeBase,
   build: SyntaxNodeBuilder,
 ): Readonly<Record<"revisions" | "applied", Expression>> | undefined {
+  const { circuit } = base;
   if ("call" in step) {
     const { revisions, applied } = buildCallChanges(build.path("name"), step, circuit, build);
     return { revisions: mapOrigins(revisions, build), applied: mapOrigins(applied, build) };
   }
   if (step.kind === undefined) return undefined;
-  const host = build.index(build.call("split", build.string("/"), build.path("k")), build.number(0));
-  const hasOneTarget = runOn.kind === "object" || literalString(runOn) !== undefined;
-  // Without a filter, a removed host stays in the triggers until a targeted run has deleted its instances.
+  const condition = buildInstanceFilter(step, handler, base, build);
   const instances = {
     keyName: "k",
     valueName: "v",
     collection: build.path(step.kind.type, resourceName(circuit.name, step.name)),
-    ...(!hasOneTarget && { condition: build.call("contains", build.path("each", "value", "origins"), host) }),
+    ...(condition && { condition }),
   };
   const applied = build.call("coalesce", build.path("v", "applied"), build.keyword(true));
   // Adding or removing a host on which the step is skipped must not trigger the handler.
@@ -177,4 +250,26 @@ function buildOriginChanges(
     revisions: build.forTuple({ ...instances, value: revision }),
     applied: build.forTuple({ ...instances, value: applied }),
   };
+}
+
+/** Builds the test of whether the instance `k` of a step notifies an instance of a handler. It is undefined if all do. */
+function buildInstanceFilter(
+  step: StepDeclaration,
+  { runOn, targets }: HandlerDeclaration,
+  base: ScopeBase,
+  build: SyntaxNodeBuilder,
+): Expression | undefined {
+  const key = build.path("k");
+  const host = build.index(build.call("split", build.string("/"), key), build.number(0));
+  const isLiteral = runOn!.kind === "object" || literalString(runOn!) !== undefined;
+  const hasAllOrigins = targets === undefined ? isLiteral : !dependsOnHost(targets, base);
+  // Without this filter, a removed host stays in the triggers until a targeted run has deleted its instances.
+  const isOrigin = hasAllOrigins
+    ? undefined
+    : build.call("contains", build.path("each", "value", "origins"), host);
+  if (targets === undefined || step.targets === undefined) return isOrigin;
+  // A change on one of the handler's targets does not concern the others.
+  const target = build.call("trimprefix", key, build.template(host, "/"));
+  const isOwn = build.not(build.call("contains", build.path("each", "value", "other_targets"), target));
+  return isOrigin === undefined ? isOwn : build.binary(isOrigin, "&&", isOwn);
 }

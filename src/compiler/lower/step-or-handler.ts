@@ -257,7 +257,9 @@ export function lowerHandler(
   const { circuit, report } = context;
   const base = createScopeBase(context, `handler "${handler.name}"`, position);
   const isShared = isSharedHandler(handler, base);
-  const scope = isShared ? createSharedHandlerScope(base) : createHostScope(base);
+  const own = isShared ? undefined : resolveTargets(handler, base, report);
+  const hostScope = own === undefined ? createHostScope(base) : createHostKeyScope(base);
+  const scope = isShared ? createSharedHandlerScope(handler, base) : hostScope;
   const advice = {
     ...misplacedAdvice,
     when: 'The "when" argument belongs directly in the handler. Move it up one level.',
@@ -271,12 +273,12 @@ export function lowerHandler(
   const written = { ...action, items: [...action.items, ...validateCheckBlocks(handler, kind, report)] };
   const build = buildAt(handler.nameRange);
   const { entries, callerEntries, condition, isModuleDisabled } = isShared
-    ? buildSharedTriggers(handler, notifying, context)
+    ? buildSharedTriggers(handler, notifying, base, context)
     : buildHandlerTriggers(circuit, notifying, handler);
-  const own = build.tuple(entries);
+  const triggers = build.tuple(entries);
   const migrationScope = buildMigrationScope(handler, context);
   const resolved = [
-    build.attribute("triggers", callerEntries ? build.call("concat", own, callerEntries) : own),
+    build.attribute("triggers", callerEntries ? build.call("concat", triggers, callerEntries) : triggers),
     ...buildRestoreSettings(handler, circuit),
     ...(migrationScope ? [migrationScope] : []),
   ].reduce(withAttribute, resolveBody(written, scope, report));
@@ -286,13 +288,16 @@ export function lowerHandler(
     prependAttribute,
     inPlace ? withAttribute(resolved, build.attribute("disable_in_place", inPlace)) : resolved,
   );
+  const hosts = build.path("local", hostsLocalName(circuit.name));
+  const perHost = own === undefined ? hosts : buildHostKeyPairs(hosts, own, undefined);
   const { runOn } = handler;
   const restoreUser = findRestoreUser(handler, circuit);
   const runsOnRequest = notifying.length === 0 && !circuit.isCalled && handler.when === undefined;
   return {
     ...buildResourceIdentity(circuit, handler, kind, {
       role: "handler",
-      ownKeys: false,
+      ownKeys: own !== undefined,
+      ...(own && { forEach: own, literalKeys: literalKeys(handler.targets!) }),
       ...(runsOnRequest && { runsOnRequest }),
       ...(runOn && { runOn: resolveExpression(runOn, scope, report) }),
       ...(runOn && context.delegation.needsLookup(runOn, handler.ssh) && { mayLeaveCircuit: true }),
@@ -300,14 +305,18 @@ export function lowerHandler(
       ...(handler.isExposed && { isExposed: true }),
       ...(restoreUser && { restoreUser }),
     }),
-    forEach: isShared
-      ? buildTargets(handler, base, context)
-      : build.path("local", hostsLocalName(circuit.name)),
+    forEach: isShared ? buildTargets(handler, base, context) : perHost,
     body: withLogin(body, handler, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: undefined,
   };
 }
+
+const resolveTargets = (
+  { targets }: HandlerDeclaration,
+  base: ReturnType<typeof createScopeBase>,
+  report: DiagnosticCallback,
+): Expression | undefined => targets && resolveExpression(targets, createForEachScope(base), report);
 
 /** Validates the `check` and `verify` blocks of a handler, and returns the valid ones. */
 function validateCheckBlocks(
@@ -349,6 +358,8 @@ function buildResourceIdentity(
       kind: kind.name,
       ...(member.description !== undefined && { description: member.description }),
       ...getAnnotations(member),
+      ...(member.targets && { hasTargets: true as const }),
+      ...(member.skipsDownTargets && { skipsDownTargets: true as const }),
       ...origin,
       ...(origin.role === "handler" &&
         findMembersNamed(circuit.steps, member.name).length > 0 && { sharesStepName: true as const }),

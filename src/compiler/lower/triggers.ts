@@ -3,6 +3,7 @@
  * notifying step on the same host, so the handler runs when one of those steps changes (rule C7). `when` skips the
  * handler on hosts where all of those steps are skipped.
  */
+
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { buildCallerChanges } from "../calls/exposed-handlers.ts";
@@ -13,6 +14,7 @@ import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
 import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts";
 import { buildAt } from "./syntax-builder.ts";
+import { forTargetInstance } from "./target-instances.ts";
 
 /** The generated arguments that decide whether a handler runs. */
 export interface HandlerTriggers {
@@ -36,16 +38,14 @@ export function buildHandlerTriggers(
   const build = buildAt(handler.nameRange);
   const caller = isExposed ? buildCallerChanges(circuit, handler, build) : undefined;
   const entries = steps.flatMap((step) => buildTriggerEntry(circuit, step, handler) ?? []);
+  const condition = buildHandlerCondition(circuit, steps, handler, caller?.applied);
+  const isEnabled = combineWithCallerCondition(undefined, build.path("each", "key"), build);
+  const adapt = handler.targets ? forTargetInstance : (expression: Expression) => expression;
   return {
-    entries,
+    entries: entries.map(adapt),
     callerEntries: caller?.entries,
-    condition: buildHandlerCondition(circuit, steps, handler, caller?.applied),
-    isModuleDisabled: circuit.isCalled
-      ? build.equal(
-          combineWithCallerCondition(undefined, build.path("each", "key"), build),
-          build.keyword(false),
-        )
-      : undefined,
+    condition: condition && adapt(condition),
+    isModuleDisabled: circuit.isCalled ? adapt(build.equal(isEnabled, build.keyword(false))) : undefined,
   };
 }
 

@@ -2,13 +2,17 @@
  * @module Decides whether deleting the instance of a `before` action runs the action (rule C16).
  *
  * The instance is deleted in three cases. A watched change replaces it, and removing the host destroys it. Both must run
- * the action. Removing the action from the configuration also destroys it, but must not drain a host that no `after`
+ * the action. Removing the action, or one of its targets, also destroys it, but must not drain a host that no `after`
  * action would return to service. The plugin protocol does not distinguish the last two cases, so the compiler lists
  * the declared actions in the provider's `maintenance_actions` setting.
  */
 
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getMaintenanceField, getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
+import {
+  getMaintenanceField,
+  getMaintenancePhase,
+  withAnyTarget,
+} from "../../revision/handlers/maintenance-action.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -32,8 +36,10 @@ export const encodeActionPrivate = (context: ProviderContext, object: Value): Ui
     ? encodePrivateField({ unlisted: true })
     : new Uint8Array();
 
-const isListed = ({ configured }: ProviderContext, object: Value): boolean =>
-  configured.now.maintenanceActions.has(getMaintenanceField(object, "name") ?? "");
+function isListed({ configured }: ProviderContext, object: Value): boolean {
+  const name = getMaintenanceField(object, "name") ?? "";
+  return [name, withAnyTarget(name)].some((one) => configured.now.maintenanceActions.has(one));
+}
 
 /** Returns the reason why deleting or replacing the instance of a `before` action does not run it, if there is one. */
 export function findReasonNotToRun(

@@ -278,7 +278,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
   const options: RunOptions = {
     ...(saved === undefined
       ? await skipUnreachableHosts(project, selection, connections, refresh)
-      : { ...normalizeSelection(selection), skipped: [] }),
+      : { ...normalizeSelection(selection), skipped: [], downTargets: [] }),
     configuration: project.configuration,
     variables: project.variables,
     // A key that is not supplied again may come from the variables of the saved plan.

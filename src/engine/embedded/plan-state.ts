@@ -26,7 +26,12 @@ import {
   type MovedInstance,
   type StateAfterMoves,
 } from "../plan/stored/moved-blocks.ts";
-import { findRunOnceHosts, keepRunOnceHosts, type RunOnceHosts } from "../plan/stored/run-once-hosts.ts";
+import {
+  checkChosenHost,
+  findRunOnceHosts,
+  keepRunOnceHosts,
+  type RunOnceHosts,
+} from "../plan/stored/run-once-hosts.ts";
 import { checkVanishedGroups, supplyInventory } from "../plan/stored/vanished-groups.ts";
 import type { RunOptions } from "../run-options.ts";
 import { listEvaluatedExpressions } from "../select/evaluated-expressions.ts";
@@ -55,7 +60,9 @@ export async function loadForRun(
   runOnceHosts?: RunOnceHosts,
 ): Promise<LoadedConfiguration> {
   const loaded = await loadWithHostData(options, planTime, problems);
-  const kept = runOnceHosts && !problems.failed ? keepRunOnceHosts(loaded, runOnceHosts) : loaded;
+  if (!problems.failed) problems.reportAll(checkChosenHost(loaded, options.runOnceOn));
+  const kept =
+    runOnceHosts && !problems.failed ? keepRunOnceHosts(loaded, runOnceHosts, options.runOnceOn) : loaded;
   return configureForRun(options, kept, problems);
 }
 
@@ -66,7 +73,7 @@ export async function adaptToState(
   { state, begun }: PriorState,
   problems: DiagnosticCollector,
 ): Promise<LoadedConfiguration> {
-  const kept = keepRunOnceHosts(loaded, findRunOnceHosts(loaded, state, begun));
+  const kept = keepRunOnceHosts(loaded, findRunOnceHosts(loaded, state, begun), options.runOnceOn);
   return kept === loaded ? loaded : configureForRun(options, kept, problems);
 }
 

@@ -408,3 +408,9 @@ const keepGoingError = errorDiagnostic(
   "Conflicting options",
   "The -keep-going option requires the embedded engine, because OpenTofu and Terraform cannot apply a plan that has an error. Remove the option, or use -engine=embedded.",
 );
+
+const runOnceOnError = errorDiagnostic(
+  "conflicting-options",
+  "Conflicting options",
+  "The -run-once-on option requires the embedded engine, because OpenTofu and Terraform always use the first host of a circuit. Name the host in rollout.first instead, which can use a variable.",
+);

@@ -15,7 +15,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { hasUnknownSecret, readExcludedHosts } from "../../host/login/index.ts";
 import type { SessionPool } from "../../host/ssh/index.ts";
-import { inModule } from "../../values/address.ts";
+import { type InstanceKey, inModule } from "../../values/address.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
@@ -45,6 +45,7 @@ import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
 import { createSelection } from "../select/selection.ts";
 import { type RunFilterOptions, splitPatterns } from "../select/selection-options.ts";
 import { checkLimitPatterns } from "../select/unmatched-filters.ts";
+import { findDownTargets } from "./down-targets.ts";
 
 /** The resolved SSH connection settings of a host, in the form that the session pool accepts. */
 type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginSettingsProblem>;
@@ -128,6 +129,8 @@ function listCircuitHosts(
   readonly withoutSecrets: readonly Value[];
   /** The names of the hosts in the provider's `exclude_hosts`. */
   readonly excluded: ReadonlySet<string>;
+  /** Returns the login of an instance, unless it is unknown or invalid. */
+  findLogin(resource: string, key: InstanceKey): Login | undefined;
   readonly inventory: Inventory;
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -158,10 +161,15 @@ function listCircuitHosts(
       partlyUnknown: [],
       withoutSecrets: [],
       excluded: new Set(),
+      findLogin: () => undefined,
       inventory: new Inventory(new Map()),
       diagnostics: problems.all,
     };
   const logins = createLoginLookup(loaded);
+  const resolve = (ssh: Value | undefined): Login | undefined => {
+    const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
+    return login === undefined || "problem" in login ? undefined : login;
+  };
   const selection = createSelection(names ?? {}, loaded, { resources: new Map() }, "normal");
   const found = new Map<string, HostWithSshSettings>();
   const unknown = new Map<string, CircuitAndHostName>();
@@ -178,8 +186,8 @@ function listCircuitHosts(
       (excludedHosts.hasLogin(ssh) && !isDelegated(loaded.resources.get(address)!))
     )
       excluded.add(host);
-    const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
-    if (login !== undefined && !("problem" in login)) {
+    const login = resolve(ssh);
+    if (login !== undefined) {
       const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
       found.set(`${circuit}/${host}`, { circuit, host, login, isOptional });
     } else unknown.set(`${circuit}/${host}`, { circuit, host });
@@ -192,6 +200,7 @@ function listCircuitHosts(
     partlyUnknown: [...unknown.values()],
     withoutSecrets: [...withoutSecrets.values()],
     excluded,
+    findLogin: (resource, key) => resolve(logins.forInstance(resource, key)),
     inventory: getInventory(loaded),
     diagnostics: problems.all,
   };
@@ -369,7 +378,7 @@ type SshAddressAndPort = Pick<Login, "address" | "port">;
 const endpointKey = ({ address, port }: SshAddressAndPort): string => `${address}:${port}`;
 
 /**
- * Returns the excluded and the unreachable hosts to skip. A host is tested only if every selected `circuit` block that
+ * Returns the excluded and the unreachable hosts and targets to skip. A host is tested only if every selected `circuit` block that
  * lists it sets `on_unreachable = "skip"`. Configuration errors are ignored here, because planning reports them later.
  *
  * @param sessions the pool for the tests, or undefined if no host must be tested
@@ -378,7 +387,7 @@ export async function findSkippedHosts(
   options: HostListOptions,
   names: RunFilterOptions,
   sessions: SessionPool | undefined,
-): Promise<readonly string[]> {
+): Promise<Pick<Required<RunFilterOptions>, "skipped" | "downTargets">> {
   const window = createHostLimiter();
   const unread = loadHostSource(options, true);
   // An external engine may be able to read a data source that fails here.
@@ -386,17 +395,23 @@ export async function findSkippedHosts(
     ? unread
     : { ...unread, loaded: await readHostData(unread.loaded, options.provider, new DiagnosticCollector()) };
   await openLoginSecrets(source);
-  const { hosts, excluded } = listCircuitHosts(source, names);
-  if (sessions === undefined) return [...excluded];
+  const { hosts, excluded, findLogin } = listCircuitHosts(source, names);
+  const isDown = async (login: Login | undefined) =>
+    sessions !== undefined && login !== undefined && (await isUnreachable(sessions.session(login)));
+  const downTargets = source.problems.failed
+    ? []
+    : findDownTargets(
+        source.loaded,
+        names,
+        async ({ resource, key, target }) => excluded.has(target) || isDown(findLogin(resource, key)),
+      );
   const byName = Map.groupBy(hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {
     if (excluded.has(host) || !entries.every(({ isOptional }) => isOptional)) return [];
-    const unreachable = await window.run(host, () =>
-      Promise.all(entries.map(({ login }) => isUnreachable(sessions.session(login)))),
-    );
+    const unreachable = await window.run(host, () => Promise.all(entries.map(({ login }) => isDown(login))));
     return unreachable.includes(false) ? [] : [host];
   });
-  return [...excluded, ...(await Promise.all(skipped)).flat()];
+  return { skipped: [...excluded, ...(await Promise.all(skipped)).flat()], downTargets: await downTargets };
 }
 
 /** Moves steps that are delegated with `run_on` to the end, because their SSH settings belong to a different host. */

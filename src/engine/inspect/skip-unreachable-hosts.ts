@@ -9,7 +9,7 @@ import { normalizeSelection, type RunFilterOptions } from "../select/selection-o
 import { findSkippedHosts, type HostListOptions } from "./hosts.ts";
 
 /**
- * Returns the run's filter options with those hosts in `skipped`.
+ * Returns the run's filter options with those hosts in `skipped`, and the targets to leave out in `downTargets`.
  *
  * @param refresh whether the run reads its hosts. If not, no connection is tested.
  */
@@ -20,16 +20,16 @@ export async function skipUnreachableHosts(
   refresh = true,
 ): Promise<RunFilterOptions> {
   const names = normalizeSelection(selection);
-  const circuits = [...walkConfigurations(configuration)].flatMap((module) => module.configuration.circuits);
-  const testsHosts = refresh && circuits.some(({ skipsUnreachable }) => skipsUnreachable);
+  const modules = [...walkConfigurations(configuration)].map((module) => module.configuration);
+  const testsHosts = modules.some(({ circuits }) =>
+    circuits.some(({ skipsUnreachable }) => skipsUnreachable),
+  );
+  const testsTargets = modules.some(({ resources }) =>
+    resources.some(({ origin }) => origin?.skipsDownTargets),
+  );
   const excludesHosts = configuration.providers.some(({ body }) => findAttribute(body, excludeHostsName));
-  const skipped =
-    testsHosts || excludesHosts
-      ? await findSkippedHosts(
-          { configuration, variables, shard, provider },
-          names,
-          testsHosts ? sessions : undefined,
-        )
-      : [];
-  return { ...names, skipped };
+  const connects = refresh && (testsHosts || testsTargets);
+  if (!connects && !excludesHosts) return { ...names, skipped: [], downTargets: [] };
+  const options = { configuration, variables, shard, provider };
+  return { ...names, ...(await findSkippedHosts(options, names, connects ? sessions : undefined)) };
 }

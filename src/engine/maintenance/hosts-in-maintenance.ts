@@ -3,7 +3,11 @@
  * are deleted from the state until the last of them has succeeded.
  */
 
-import { getMaintenancePhase, maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
+import {
+  getMaintenancePhase,
+  maintenanceRecordType,
+  withTarget,
+} from "../../revision/handlers/maintenance-action.ts";
 import { type ActionChange, getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -13,7 +17,9 @@ import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /** Identifies a step, handler or action on one host. */
-type MemberOnHost = Pick<StepIdentity, "circuit" | "member" | "host">;
+type MemberOnHost = Pick<StepIdentity, "circuit" | "member" | "host"> & {
+  readonly ownKey?: string | undefined;
+};
 
 /** An instance with its stored object, which is null if the instance is not in the state. */
 type StoredOnHost = MemberOnHost & Pick<ActionChange, "type" | "before">;
@@ -69,8 +75,9 @@ export function findHostsInMaintenance(changes: readonly StoredOnHost[]): readon
 export const getMaintenanceKey = ({ circuit, block, host }: HostInMaintenance): string =>
   getMemberKey({ circuit, member: block, host });
 
-/** Returns a string that identifies a step, handler or action on a host. */
-const getMemberKey = ({ circuit, member, host }: MemberOnHost): string => `${circuit} ${member} ${host}`;
+/** Returns a string that identifies a step, handler or action on a host, and on its target if it has several. */
+const getMemberKey = ({ circuit, member = "", host, ownKey }: MemberOnHost): string =>
+  `${circuit} ${withTarget(member, ownKey)} ${host}`;
 
 /** Returns the `after` actions that an earlier run left pending. */
 export function findPendingAfterActions(changes: readonly ChangeOnHost[]): readonly ChangeOnHost[] {

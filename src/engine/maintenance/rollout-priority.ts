@@ -40,9 +40,11 @@ export function findPriorityHosts<C extends ChangeOnHost>(
     ...pending.filter((host) => !undrained.has(host)),
     ...drainedElsewhere.map(({ host }) => host).filter((host) => changing.has(host)),
   ];
+  // A host that stays is also drained on a target that it no longer lists.
+  const staying = new Set(toHosts(changes.filter(({ after }) => !isNull(after))));
   const outOfService = [...drained, ...stopped, ...refused];
   return {
-    leaving: toHosts(changes.filter(drainsRemovedHost)),
+    leaving: toHosts(changes.filter(drainsRemovedHost)).filter((host) => !staying.has(host)),
     priority: outOfService.length === 0 ? [] : [...toHosts(runOnceChanges), ...outOfService],
     // A stopped service alone is no reason to bypass a canary.
     overridesFirst: drained.length > 0 || stopped.length === 0,

@@ -31,7 +31,14 @@ export function buildHostSchedules(
   for (const { circuit, module } of loaded.circuits.values()) {
     const { name, rollout, order, onFailure } = circuit;
     if (rollout === undefined && order === "step" && onFailure === "host") continue;
-    const scheduled = { ...accessors, instances, inventory: getInventory(loaded), drainedByProcedures };
+    const { keptHosts } = loaded.evalContext;
+    const scheduled = {
+      ...accessors,
+      instances,
+      inventory: getInventory(loaded),
+      drainedByProcedures,
+      keptHosts,
+    };
     const own = instances.filter(({ subject }) => subject.circuit === name && !subject.isShared);
     const schedule = scheduleHosts(circuit, own, scheduled, scopes.scope({}, undefined, module), problems);
     const hosts = new Set(own.map(scheduled.getHost));

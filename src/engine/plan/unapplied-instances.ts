@@ -57,11 +57,13 @@ export class NeverAppliedInstances {
       const needed = candidates?.find((one) => !this.skipped.has(one));
       if (needed === undefined) continue;
       const [user, used] = [subject.member ?? loaded.resource.address, needed.subject.member ?? address];
-      const where = runsOnce ? ` It runs only once, on ${needed.subject.host}.` : "";
+      const advice = runsOnce
+        ? `It runs only once, on ${needed.subject.host}. Add that host to the selection, or pass -run-once-on=${subject.host ?? "HOST"} to run it there instead.`
+        : `Add it to the selection, or use -exclude=${used} to also skip the steps that refer to it.`;
       return errorDiagnostic(
         "dependency-excluded",
         `"${user}" depends on "${used}", which is not selected`,
-        `"${used}" has never been applied, so its attributes have no values yet.${where} Add it to the selection, or use -exclude=${used} to also skip the steps that refer to it.`,
+        `"${used}" has never been applied, so its attributes have no values yet. ${advice}`,
         { range: loaded.resource.range },
       );
     }

@@ -10,6 +10,8 @@ export interface MaintenanceWindow {
   readonly id: HostInMaintenance;
   readonly before: readonly PlannedInstance[];
   readonly after: readonly PlannedInstance[];
+  /** The instances of the last `after` action, one for each of its targets. */
+  readonly last: readonly PlannedInstance[];
   /** Checks whether a change by a step or handler of the same host must be preceded by the `before` actions. */
   readonly watches: (instance: PlannedInstance) => boolean;
 }
@@ -39,10 +41,12 @@ export function findMaintenanceWindows(
   const windows = [...blocks.values()].map((own): MaintenanceWindow => {
     const { instance: first, host, role } = own[0]!;
     const inPhase = (phase: string) => own.flatMap((one) => (one.role.phase === phase ? one.instance : []));
+    const after = inPhase("after");
     return {
       id: { circuit: first.subject.circuit!, isProcedure: true, block: role.maintenance, host },
       before: inPhase("before"),
-      after: inPhase("after"),
+      after,
+      last: after.filter(({ resource }) => resource === after.at(-1)!.resource),
       watches: (instance) =>
         getPhase(instance) === undefined &&
         (role.watch?.some((outer) => isWithinAddress(instance.resource, outer)) ?? true),

@@ -113,8 +113,9 @@ export class ProcedureRun {
       if (getPhase(step) === "on_error" && shard!.hasEnded(step) && hasFailed(step))
         this.#errorHandlingFailures.recordFailure(step, `${step.subject.address} failed`);
     this.#logErrorHandlingFailures();
-    for (const { id, after } of [...this.#windows.values()].flat())
-      if (shard!.hasEnded(after.at(-1)!) && !hasFailed(after.at(-1)!)) await this.#maintenance.end(id);
+    for (const { id, last } of [...this.#windows.values()].flat())
+      if (last.every((action) => shard!.hasEnded(action) && !hasFailed(action)))
+        await this.#maintenance.end(id);
   }
 
   #logErrorHandlingFailures(): void {
@@ -141,9 +142,9 @@ export class ProcedureRun {
     if (!this.#startedHosts.has(host)) this.#record({ kind: "host_started", host });
     if (isCleanup) await this.#runCleanupStep(context, instance);
     else if (await this.#prepare(context, instance)) await this.#apply(context, instance);
-    const finished = this.#windows.get(host)?.find(({ after }) => after.at(-1) === instance);
+    const finished = this.#windows.get(host)?.find(({ last }) => last.includes(instance));
     markAsEnded(context, instance);
-    if (finished === undefined || !this.#results.get(instance)) return;
+    if (!finished?.last.every((action) => this.#results.get(action))) return;
     await context.store.durable();
     await this.#maintenance.end(finished.id);
   }
@@ -173,7 +174,7 @@ export class ProcedureRun {
     for (const window of windows) {
       const key = getMaintenanceKey(window.id);
       // A host must not be drained if a failure elsewhere already prevents its return to service.
-      const needed = this.#entered.has(key) ? [] : window.after[0]!.loaded!.allPredecessors;
+      const needed = this.#entered.has(key) ? [] : (window.after[0]?.loaded?.allPredecessors ?? []);
       if (skipIfBlocked(context, instance, needed)) return false;
       await this.#entered.getOrInsertComputed(key, () => this.#runBeforeActions(context, window));
     }

@@ -59,6 +59,8 @@ export interface RolloutHostLists {
   readonly priority?: readonly string[];
   /** Whether the {@link priority} hosts also precede those in `rollout.first`. */
   readonly overridesFirst?: boolean;
+  /** The host that `-run-once-on` has given the `run_once` steps. It precedes those in `rollout.first`. */
+  readonly runOnceHost?: string | undefined;
   readonly inventory: Inventory;
 }
 
@@ -109,7 +111,7 @@ export function evaluateHostSchedule(
       ...new Set([
         ...[...leaving].sort(compareText),
         ...(overridesFirst ? priority : []),
-        ...sortInRolloutOrder(staying, first, inventory),
+        ...sortInRolloutOrder(staying, [hosts.runOnceHost ?? [], first].flat(), inventory),
       ]),
     ],
     leaving.size === 0 ? sizes : [leaving.size, ...sizes],

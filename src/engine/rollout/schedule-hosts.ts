@@ -16,6 +16,8 @@ export interface ScheduledPlan<T> {
   readonly inventory: Inventory;
   /** The hosts that procedures have left in maintenance. A rollout starts with them. */
   readonly drainedByProcedures: readonly HostInMaintenance[];
+  /** The hosts of the `run_once` steps that are not on their circuit's first host, by circuit. */
+  readonly keptHosts?: ReadonlyMap<string, string> | undefined;
   getHost(instance: T): string | undefined;
   getOrigin(instance: T): Resource["origin"];
   isChanging(instance: T): boolean;
@@ -48,6 +50,7 @@ export function scheduleHosts<T>(
     planned: listHosts(own),
     changing: listHosts(own.filter(isChanging)),
     ...priority,
+    runOnceHost: circuit.rollout && plan.keptHosts?.get(circuit.name),
     inventory,
   };
   return evaluateHostSchedule(circuit, hosts, scope, problems);

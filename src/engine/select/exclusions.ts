@@ -1,9 +1,11 @@
 /**
- * @module Determines the instances that `-skip-tags`, `-exclude` and skipped hosts remove from a run. `-exclude` also
+ * @module Determines the instances that `-skip-tags`, `-exclude` and skipped hosts and targets remove from a run. `-exclude` also
  * removes resources that refer to the excluded ones, but `-skip-tags` does not.
  */
+
 import { matchesHost } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
+import { getTarget } from "../evaluate/resources/instance-identity.ts";
 import { ReachableResources, type RelatedResourcesLookup, type ResourceRelations } from "./reachability.ts";
 import { isFacts, type SelectableResource } from "./selectable-resources.ts";
 import { byAddress, byStep, byTag, matchesAllInstances, type SelectionFilter } from "./selection-filters.ts";
@@ -34,12 +36,17 @@ export function computeExclusions(context: InstanceSelectionContext): ExcludedIn
   const [steps, hosts] = [computeStepExclusions(context), computeHostExclusions(context)];
   const skipped = byTag(context.names.skipTags);
   const tagged = context.candidates.filter((candidate) => matchesAllInstances(skipped, candidate));
+  const isDown: SelectionFilter["matches"] = ({ address }, subject) =>
+    context.names.downTargets.some(
+      ({ resource, target }) => resource === address && target === getTarget(subject),
+    );
   return {
     resources: addUnusedResources(
       [...tagged, ...steps.resources, ...hosts.resources, ...context.blocked],
       context,
     ),
-    matches: (candidate, subject) => hosts.matches(candidate, subject) || steps.matches(candidate, subject),
+    matches: (candidate, subject) =>
+      hosts.matches(candidate, subject) || steps.matches(candidate, subject) || isDown(candidate, subject),
   };
 }
 

@@ -1,6 +1,12 @@
 /** @module The options that select part of a configuration. They are named after the flags of `conn3x plan`. */
 import { stripPatternPrefix } from "../evaluate/hosts/host-pattern.ts";
 
+/** A target in a `run_on` list, on which the instances of one resource are left out. */
+export interface DownTarget {
+  readonly resource: string;
+  readonly target: string;
+}
+
 /**
  * The options that filter a run, such as `-target` and `-limit`. Different options are combined with AND, and the
  * entries of one option with OR. An empty or absent option matches everything.
@@ -31,6 +37,8 @@ export interface RunFilterOptions {
    * not by a command-line flag.
    */
   readonly skipped?: readonly string[];
+  /** The unreachable targets of the members with `on_unreachable = "skip"`. `skipUnreachableHosts` sets it too. */
+  readonly downTargets?: readonly DownTarget[];
   /** The hosts to exclude because they have caused errors. The engine sets it for `-keep-going`. */
   readonly failed?: readonly string[];
   /** The hosts that need a review, which are excluded as if by `-limit`. The engine sets it for `-drift-only`. */
@@ -40,6 +48,8 @@ export interface RunFilterOptions {
    * default is false.
    */
   readonly withEarlier?: boolean;
+  /** The host of the `run_once` steps in the circuits that have it (`-run-once-on`). It selects nothing. */
+  readonly runOnceOn?: string;
 }
 
 /**
@@ -55,9 +65,11 @@ export const normalizeSelection = (options: RunFilterOptions): Required<RunFilte
   exclude: options.exclude ?? [],
   limit: options.limit ?? [],
   skipped: options.skipped ?? [],
+  downTargets: options.downTargets ?? [],
   failed: options.failed ?? [],
   withheld: options.withheld ?? [],
   withEarlier: options.withEarlier ?? false,
+  runOnceOn: options.runOnceOn ?? "",
 });
 
 /** Checks whether an option such as `-target`, `-tags` or `-limit` restricts the run. */

@@ -92,6 +92,9 @@ export function createSelection(
   const coverage = () => ({
     ...computeCoverage([...seen.values()]),
     ...(names.skipped.length > 0 && { skipped: names.skipped }),
+    ...(names.downTargets.length > 0 && {
+      downTargets: [...new Set(names.downTargets.map(({ target }) => target))],
+    }),
     ...(names.failed.length > 0 && { failed: names.failed }),
   });
   return {

@@ -10,6 +10,7 @@ export class CoverageCounter {
   readonly #chosen = createNameSets();
   readonly #all = createNameSets();
   readonly #skipped: string[] = [];
+  readonly #downTargets = new Set<string>();
   /** Every shard lists the failed hosts of the whole fleet. */
   #failed: readonly string[] | undefined;
   #isPartial = false;
@@ -21,6 +22,7 @@ export class CoverageCounter {
     this.#omitsInstances ||= coverage?.omitsInstances === true;
     this.#failed ??= coverage?.failed;
     this.#skipped.push(...(coverage?.skipped ?? []));
+    for (const target of coverage?.downTargets ?? []) this.#downTargets.add(target);
     for (const change of changes) for (const names of [this.#chosen, this.#all]) addNames(names, change);
     for (const change of leftOut) addNames(this.#all, change);
   }
@@ -43,6 +45,7 @@ export class CoverageCounter {
       steps: { chosen: this.#chosen.steps.size, all: new Set([...this.#all.steps, ...configured]).size },
       hosts: { chosen: this.#chosen.hosts.size, all: new Set([...this.#all.hosts, ...hosts]).size },
       ...(this.#skipped.length > 0 && { skipped: this.#skipped }),
+      ...(this.#downTargets.size > 0 && { downTargets: [...this.#downTargets] }),
       ...(this.#failed && { failed: this.#failed }),
     };
   }

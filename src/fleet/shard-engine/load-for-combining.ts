@@ -10,7 +10,13 @@ import type { FleetRunSettings } from "./shard-run-options.ts";
 
 /** Returns the loaded configuration, or the errors that prevent it from being used. Each shard has checked the hosts. */
 export function loadForCombining(
-  { project: { configuration, variables }, planTime, runCache, runOnceHosts = {} }: FleetRunSettings,
+  {
+    project: { configuration, variables },
+    planTime,
+    runCache,
+    selection,
+    runOnceHosts = {},
+  }: FleetRunSettings,
   { schema }: Pick<Provider, "schema">,
 ): { readonly loaded: LoadedConfiguration | undefined; readonly errors: readonly Diagnostic[] } {
   const problems = new DiagnosticCollector();
@@ -21,5 +27,5 @@ export function loadForCombining(
   );
   return problems.failed
     ? { loaded: undefined, errors: problems.all }
-    : { loaded: keepRunOnceHosts(loaded, runOnceHosts), errors: [] };
+    : { loaded: keepRunOnceHosts(loaded, runOnceHosts, selection.runOnceOn), errors: [] };
 }

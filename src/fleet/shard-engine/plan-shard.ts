@@ -95,13 +95,13 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   if (zones !== undefined && !problems.failed)
     problems.reportAll(checkZones(loaded, options.hosts, zones, circuits));
   if (problems.failed) return finish({});
-  const { skipped = [] } = await skipUnreachableHosts(
+  const { skipped = [], downTargets = [] } = await skipUnreachableHosts(
     { ...project, shard: imports },
     selection,
     connections,
     refresh,
   );
-  const planning = toPlanStateOptions(options, { skipped, failed });
+  const planning = toPlanStateOptions(options, { skipped, downTargets, failed });
   if (isDriftCheck) {
     const { plan, diagnostics } = await detectDrift({
       ...planning,
@@ -150,6 +150,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
   const record = () => ({
     ...recordPriorState(store),
     skipped,
+    downTargets,
     failed,
     responses: indexResponses(
       connections.provider,

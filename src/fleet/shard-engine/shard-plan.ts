@@ -3,6 +3,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";
+import type { DownTarget } from "../../engine/select/selection-options.ts";
 import type { StateVersionIdentity } from "../../engine/state/store.ts";
 import type { RecordedResponses } from "./recorded-responses.ts";
 
@@ -63,6 +64,7 @@ export interface ShardRecording {
   readonly journal: readonly string[];
   /** The hosts that `on_unreachable = "skip"` has excluded. */
   readonly skipped: readonly string[];
+  readonly downTargets?: readonly DownTarget[];
   /** The hosts of all shards that `-keep-going` has excluded. */
   readonly failed: readonly string[];
   readonly responses: RecordedResponses;

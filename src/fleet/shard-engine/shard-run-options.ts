@@ -61,9 +61,13 @@ export interface EventLog {
  */
 export const toPlanStateOptions = (
   { project, mode, refresh, replace, adopts, selection, connections, events }: ShardRunOptions,
-  { skipped = [], failed = [] }: Pick<RunFilterOptions, "skipped" | "failed">,
+  {
+    skipped = [],
+    downTargets = [],
+    failed = [],
+  }: Pick<RunFilterOptions, "skipped" | "downTargets" | "failed">,
 ): Omit<PlanStateOptions, "shard"> => ({
-  ...normalizeSelection({ ...selection, skipped, failed }),
+  ...normalizeSelection({ ...selection, skipped, downTargets, failed }),
   configuration: project.configuration,
   variables: project.variables,
   provider: connections.provider,

@@ -19,3 +19,12 @@ export function getMaintenancePhase(object: Value): MaintenancePhase | undefined
 /** Returns the `name` (`CIRCUIT/BLOCK/ACTION`) or the `host` of a maintenance action, or undefined if it has none. */
 export const getMaintenanceField = (object: Value, field: "name" | "host"): string | undefined =>
   getStringAt(object, at("maintenance", field));
+
+/** Returns the name of an action on one of several targets, such as `shop/balancer/drain[lb1]`. */
+export const withTarget = (name: string, target: string | undefined): string =>
+  target === undefined ? name : `${name}[${target.replaceAll("/", "@")}]`;
+
+/** The suffix of a name that stands for the action on all targets. */
+export const anyTarget = "[*]";
+
+export const withAnyTarget = (name: string): string => name.replace(/\[.*\]$/, anyTarget);

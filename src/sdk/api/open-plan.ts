@@ -29,7 +29,7 @@ import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { readHistorySettings } from "../../plugins/settings-file.ts";
 import { kinds } from "../../resources/index.ts";
 
-export interface PlanOptions extends Omit<RunFilterOptions, "skipped" | "failed"> {
+export interface PlanOptions extends Omit<RunFilterOptions, "skipped" | "downTargets" | "failed"> {
   /**
    * The values of input variables. Strings are interpreted like `-var` arguments. Other values must be
    * JSON-serializable.

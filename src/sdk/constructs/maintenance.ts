@@ -12,7 +12,14 @@ export interface MaintenanceOptions extends ConfigBlockConstructProps {
 
 export type MaintenanceActionOptions = Pick<
   StepOptions,
-  "name" | "run_on" | "when" | "ssh" | "trusted_users" | "trusted_groups" | "allow_findings"
+  | "name"
+  | "run_on"
+  | "on_unreachable"
+  | "when"
+  | "ssh"
+  | "trusted_users"
+  | "trusted_groups"
+  | "allow_findings"
 >;
 
 /**

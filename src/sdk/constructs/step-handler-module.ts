@@ -18,9 +18,11 @@ interface StepAndHandlerOptions extends CommonCircuitBlockOptions {
   ssh?: Input<Ssh>;
   /**
    * Runs the step or handler on a different host, like Ansible's `delegate_to`. Accepts the name of a host in any
-   * circuit, or SSH connection settings.
+   * circuit, a list of such names, or SSH connection settings.
    */
-  run_on?: Input<string | (Ssh & { address: string })>;
+  run_on?: Input<string | readonly string[] | (Ssh & { address: string })>;
+  /** With `skip`, the hosts in a `run_on` list that are down are left out, as long as one is reachable. */
+  on_unreachable?: "fail" | "skip";
   /** A phrase that plans show, such as `restarts the API if its schema has changed`. It does not affect the host. */
   description?: string;
 }

@@ -17,6 +17,8 @@ let server: DemoHost;
 
 export const stopHost = () => server.close();
 
+export const getPort = (): number => server.port;
+
 export const inRoot = (name: string): string => join(server.root, name);
 
 /** Returns a command that logs `HOST NAME`, and then fails or hangs if the test has created a file that asks for it. */

@@ -83,3 +83,26 @@ test("stays on the host that the warning advises to put first", async () => {
   const { problems } = await apply(circuit(`${password}rollout { first = ["b"] }\n`)("abc"));
   expect([problems, findHosts("password")]).toEqual([[], ["b"]]);
 });
+
+const migration = `step "migrate" {\nrun_once = true\nfor_each = toset([var.v])\nrunner {\nname = "migrate"\n}\n}\n`;
+const release = migration + thingStep("current", "", "step.migrate[var.v].name");
+
+test.each(["", 'rollout {\nfirst = ["b"]\n}\n'])(
+  "follows the advice to move a step off a host that is down with %j",
+  async (block) => {
+    const project = memoryProject(["b", "c"]);
+    project.write(circuit(release + block)("bc"));
+    await project.apply("one");
+    project.hosts.get("b")!.isDown = true;
+    expect((await project.apply("two", { limit: ["c"] })).problems.join()).toContain("pass -run-once-on=c ");
+    const { problems, on } = await project.apply("two", { limit: ["c"], runOnceOn: "c" });
+    expect([problems, on("c")]).toEqual([[], "migrate"]);
+  },
+);
+
+test("starts a rollout with the host of -run-once-on, and rejects a host without such steps", async () => {
+  const project = memoryProject(["a", "b", "c"]);
+  project.write(circuit(`${migration}${thingStep("page")}rollout {\nfirst = ["b"]\n}\n`)("abc"));
+  expect((await project.apply("one", { runOnceOn: "c" })).hosts).toEqual(["c", "c", "b", "a"]);
+  expect((await project.apply("one", { runOnceOn: "d" })).problems.join()).toContain('Unknown host "d"');
+});

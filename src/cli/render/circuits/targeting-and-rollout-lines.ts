@@ -19,13 +19,18 @@ export function describeCoverage({ coverage }: Pick<Plan, "coverage">): string {
 /** Returns a sentence such as ` Skipped 1 unreachable host: web3.`, or an empty string if no host was skipped. */
 export function describeSkippedHosts({
   skipped = [],
+  downTargets = [],
   failed = [],
-}: Pick<NonNullable<Plan["coverage"]>, "skipped" | "failed"> = {}): string {
+}: Pick<NonNullable<Plan["coverage"]>, "skipped" | "downTargets" | "failed"> = {}): string {
   const describe = (hosts: readonly string[], state: string) =>
     hosts.length === 0
       ? ""
       : ` Skipped ${hosts.length} ${state} ${hosts.length === 1 ? "host" : "hosts"}: ${formatNameList(hosts)}.`;
-  return describe(skipped, "unreachable") + describe(failed, "failed");
+  const targets =
+    downTargets.length === 0
+      ? ""
+      : ` The run_on work for ${formatNameList(downTargets)} stays pending, because ${downTargets.length === 1 ? "it is" : "they are"} down.`;
+  return describe(skipped, "unreachable") + describe(failed, "failed") + targets;
 }
 
 function describeSelection({ steps, hosts }: NonNullable<Plan["coverage"]>): string {

@@ -12,12 +12,13 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
+import { isElements } from "../../../values/nested-values.ts";
 import type { LoadedResource } from "../load-configuration.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
 
 /**
  * Returns errors if a step's `run_on` argument fails to evaluate or names a host that is not defined in `hosts`.
- * Unknown and non-string values are not checked.
+ * Unknown values and objects are not checked.
  */
 export function checkRunOnHost(
   { resource, module }: Pick<LoadedResource, "resource" | "module">,
@@ -27,6 +28,7 @@ export function checkRunOnHost(
   if (origin?.runOn === undefined) return [];
   const { value, diagnostics } = evaluate(origin.runOn, scope);
   if (hasErrors(diagnostics)) return diagnostics;
+  if (isElements(value.data)) return [unrecognisedListError(origin.runOn)];
   const [, circuit] = circuitNames(origin.circuit);
   const ownHosts =
     module.caller?.call.member === undefined ? hostsLocalName(circuit) : inheritedHostsLocalName;
@@ -69,3 +71,11 @@ function ambiguousHostError(
     { range },
   );
 }
+
+const unrecognisedListError = (range: SourceRange): Diagnostic =>
+  errorDiagnostic(
+    "invalid-run-on",
+    "Invalid list in run_on",
+    "The value is a list, but its type is not evident before it is evaluated. Wrap it in toset(…).",
+    { range },
+  );

@@ -97,3 +97,7 @@ type StepOrHandlerIdentity = Pick<InstanceIdentity, "circuit" | "member" | "role
 
 const configuredOrigin = ({ origin }: Resource): StepOrHandlerIdentity | undefined =>
   origin && { circuit: origin.circuit, member: origin.member, role: origin.role };
+
+/** Returns the target of an instance whose `run_on` lists several hosts. */
+export const getTarget = ({ isShared, host, ownKey }: InstanceIdentity): string | undefined =>
+  isShared ? host : ownKey;

@@ -161,8 +161,9 @@ export function checkPlanWithinSelection(
   names: RunFilterOptions,
   { includes }: Pick<TargetAddresses, "includes">,
 ): readonly Diagnostic[] {
-  const { limit = [], skipped = [] } = names;
-  if (plan.mode !== "destroy" && limit.length + skipped.length === 0 && !mayLeaveGaps(names)) return [];
+  const { limit = [], skipped = [], downTargets = [] } = names;
+  const omitsHosts = limit.length + skipped.length + downTargets.length > 0;
+  if (plan.mode !== "destroy" && !omitsHosts && !mayLeaveGaps(names)) return [];
   const takesAllEarlier =
     names.withEarlier === true && plan.mode !== "destroy" && (names.exclude ?? []).length === 0;
   const unselected = plan.changes.filter(

@@ -3,6 +3,9 @@
  * run them again. They share one host, because a step may need the files of an earlier one.
  */
 
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
+import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
@@ -60,13 +63,23 @@ export function findOrderingBlock(
 /**
  * Returns a configuration whose `run_once` steps stay on their stored hosts. It is `loaded` itself if each of them is the
  * first host anyway. If the steps of a circuit are stored on different hosts, the earliest step decides.
+ *
+ * @param chosen the host of `-run-once-on`, which takes precedence in the circuits that have it
  */
-export function keepRunOnceHosts(loaded: LoadedConfiguration, stored: RunOnceHosts): LoadedConfiguration {
+export function keepRunOnceHosts(
+  loaded: LoadedConfiguration,
+  stored: RunOnceHosts,
+  chosen = "",
+): LoadedConfiguration {
   const keptHosts = new Map<string, string>();
   for (const [circuit, steps] of Map.groupBy(
     listRunOnceSteps(loaded),
     ({ resource }) => resource.origin!.circuit,
   )) {
+    if (getInventory(loaded).has(circuit, chosen)) {
+      keptHosts.set(circuit, chosen);
+      continue;
+    }
     if (findOrderingBlock(loaded, circuit) !== undefined) continue;
     const names = [...(getInventory(loaded).circuits.get(circuit)?.keys() ?? [])].sort(compareText);
     // A step is stored on all hosts if `run_once` has just been added to it.
@@ -84,4 +97,14 @@ export function keepRunOnceHosts(loaded: LoadedConfiguration, stored: RunOnceHos
   );
   const caches = { fixed: new Map(), precomputed: new Map(rootValues) };
   return { ...loaded, evalContext: { ...loaded.evalContext, ...caches, keptHosts } };
+}
+
+/** Returns an error if `-run-once-on` names a host that no circuit with `run_once` steps has. */
+export function checkChosenHost(loaded: LoadedConfiguration, chosen = ""): readonly Diagnostic[] {
+  if (chosen === "") return [];
+  const circuits = new Set(listRunOnceSteps(loaded).map(({ resource }) => resource.origin!.circuit));
+  const hosts = [...new Set([...circuits].flatMap((circuit) => getInventory(loaded).of(circuit).hosts))];
+  if (hosts.includes(chosen)) return [];
+  const detail = `-run-once-on must name a host of a circuit with run_once steps. ${hosts.length === 0 ? "There is no such circuit, so remove the option." : suggestOrListChoices(chosen, hosts)}`;
+  return [errorDiagnostic("unknown-host", `Unknown host ${quoted(chosen)}`, detail)];
 }

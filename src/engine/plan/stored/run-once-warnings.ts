@@ -16,7 +16,7 @@ import { isEntries } from "../../../values/compact-entries.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { once } from "../../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../../values/nested-values.ts";
-import { attributeEntries } from "../../../values/schema/schema.ts";
+import { attributeEntries, isObservable } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, stringValue } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
 import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
@@ -78,7 +78,7 @@ export function runOnceWarnings(
         ? []
         : warning(
             "which is not selected",
-            `This run will skip the step. If the selected hosts depend on it, apply the configuration to ${host} first.`,
+            `This run will skip the step. If the selected hosts depend on it, apply the configuration to ${host} first${names.isExternal ? "" : ", or move the step to a selected host with -run-once-on=HOST"}.`,
           );
     }
     const other = findOtherEnabledHost(step, host, loaded, scopes);
@@ -160,10 +160,10 @@ function warnAboutMoves(
   { changes, leftOut = [] }: Plan,
   steps: readonly LoadedResource[],
   loaded: LoadedConfiguration,
-  { isExternal, runOnceHosts }: WarningOptions,
+  { isExternal, runOnceHosts, runOnceOn }: WarningOptions,
 ): readonly Diagnostic[] {
   const byResource = Map.groupBy([...changes, ...leftOut], getResourceAddress);
-  const moves = steps.flatMap(({ resource: { address, range } }) => {
+  const moves = steps.flatMap(({ resource: { address, range }, type }) => {
     const own = byResource.get(address) ?? [];
     const created = own.find(isRunAnew);
     const stored = own.filter((one) => !isNull(one.before) && (one !== created || !one.movedFrom));
@@ -171,7 +171,10 @@ function warnAboutMoves(
     const hasNeverRun = stored.length > 0 && stored.every(({ before }) => isSkipped(before));
     if (created === undefined || hosts.length === 0 || hosts.includes(created.host!) || hasNeverRun)
       return [];
+    // The user has chosen the host, and a step without an object leaves nothing behind.
+    const isOnlyRun = created.host === runOnceOn && !isObservable(type.schema);
     const lost = findLostResult(stored, created);
+    if (isOnlyRun && lost === undefined) return [];
     return {
       circuit: created.circuit!,
       member: created.member!,
@@ -204,8 +207,12 @@ function warnAboutMoves(
     const cause = block
       ? `A circuit with a ${block} block runs such steps on its first host, so that they precede the changes on all other hosts.`
       : `The run_once steps of a circuit share one host, and an earlier one is stored on ${to}.`;
+    const remedy =
+      to === runOnceOn
+        ? `The objects of these steps stay on ${from} until a run includes that host.`
+        : `${cause} To stay on ${from}, ${pin}.`;
     const advice = isListed
-      ? `${cause} To stay on ${from}, ${pin}.`
+      ? remedy
       : `${from} is no longer a host of circuit "${circuit}". If it has been renamed, add a moved block for the host.`;
     return warningDiagnostic(
       "run-once-host-changed",
