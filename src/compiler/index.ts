@@ -67,7 +67,7 @@ export {
   planOutputs,
 } from "./outputs/generated-file-changes.ts";
 export { checkOutputs, writeOutputs } from "./outputs/write-generated-files.ts";
-export { findEmbeddedOnlyFeatures } from "./source/embedded-engine-warnings.ts";
+export { findEmbeddedOnlyFeatures, findRetiringCircuits } from "./source/embedded-engine-warnings.ts";
 
 // Helpers that the engine needs to evaluate the model.
 export { parseAddress } from "./address.ts";

@@ -154,6 +154,8 @@ export interface Circuit extends AnalyzerAnnotations {
    * circuit does not set `on_host_removed`.
    */
   readonly forgetsRemovedHosts?: boolean;
+  /** Whether `on_host_removed` is "retire", which stops the services of a removed host after all other changes. */
+  readonly retiresRemovedHosts?: boolean;
   /** Set if plain OpenTofu cannot apply `on_host_removed`, because the provider's configuration cannot list the hosts. */
   readonly hidesHostsFromProvider?: boolean;
   /** Whether `on_unreachable = "skip"` is set, which excludes hosts that are unreachable at the start of a run. */

@@ -136,6 +136,7 @@ export type { Key } from "../model/key.ts";
 // Logins, for the layers that exchange objects with an external engine.
 export { normalizeLogin, trustSettings } from "../host/login/index.ts";
 export { addressChangedWarning } from "./host-lifecycle/address-change.ts";
+export { asStoppedService } from "./host-lifecycle/retirement.ts";
 export { isDelegated } from "./host-lifecycle/removal-evidence.ts";
 export { isPostponed, markAsPostponed, withoutPostponement } from "./host-lifecycle/postponed-changes.ts";
 export { isBeforeAction } from "./handlers/before-action.ts";

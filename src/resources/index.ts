@@ -359,3 +359,4 @@ export const dataSources: ReadonlyMap<string, DataSource | ControllerDataSource>
   dataSourceGetters,
   (get) => get(),
 );
+export { isEssentialService } from "./services/service/lockout.ts";

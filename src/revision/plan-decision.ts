@@ -206,6 +206,8 @@ export interface Decision {
   readonly stepBelow?: string;
   /** Set for a new or newly enabled `before` action that runs although it has no instance to delete (rule C16). */
   readonly runsAhead?: true;
+  /** Set for a deletion on a retired host, which waits for all other changes (rule C29). */
+  readonly isRetired?: true;
   /** Set if a local user controls the object, so that a failure only stops the instances that refer to this one (rule X6). */
   readonly isIsolated?: true;
   /** Identifies the running machine at all of its addresses, if the plan has queried it and may need it (rule C26). */

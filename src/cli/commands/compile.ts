@@ -13,6 +13,7 @@ import {
   emitJson,
   emitTree,
   findEmbeddedOnlyFeatures,
+  findRetiringCircuits,
   findTerraformCycles,
   type GeneratedFileAction,
   type GeneratedFileChanges,
@@ -50,7 +51,10 @@ export async function runCompile({ terminal, options }: CommandContext<CompileOp
   // files are written.
   terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));
   if (hasErrors(configuration.diagnostics)) return 1;
-  const hostDiagnostics = validateCircuitHosts(configuration);
+  const hostDiagnostics = [
+    ...validateCircuitHosts(configuration),
+    ...collectConfigurations(configuration).flatMap(findRetiringCircuits),
+  ];
   terminal.report(hostDiagnostics);
   if (hasErrors(hostDiagnostics)) return 1;
   terminal.report([

@@ -82,7 +82,13 @@ export interface CircuitHostsReference {
 /** The settings that control how changes are rolled out across hosts and how host failures are handled. */
 export type HostExecutionSettings = Pick<
   Circuit,
-  "rollout" | "order" | "onFailure" | "forgetsRemovedHosts" | "skipsUnreachable" | "isConcurrent"
+  | "rollout"
+  | "order"
+  | "onFailure"
+  | "forgetsRemovedHosts"
+  | "retiresRemovedHosts"
+  | "skipsUnreachable"
+  | "isConcurrent"
 >;
 
 /** A `moved` block nested in a `circuit` block. It renames a step, handler, module, host or the enclosing block. */

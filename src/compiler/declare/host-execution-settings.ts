@@ -19,7 +19,7 @@ export const rolloutSettings = ["batch", "max_failures", "pause", "first"];
 export const executionKeywords = {
   order: ["step", "host"],
   on_failure: ["host", "stop"],
-  on_host_removed: ["destroy", "forget"],
+  on_host_removed: ["destroy", "forget", "retire"],
   on_unreachable: ["fail", "skip"],
 } as const;
 
@@ -34,15 +34,17 @@ export function declareFleet(
     "a circuit",
     report,
   );
+  const onHostRemoved = readKeyword(
+    attributes.get("on_host_removed"),
+    executionKeywords.on_host_removed,
+    report,
+  );
   return {
     rollout: rollout === undefined ? undefined : declareRollout(rollout, report),
     order: readKeyword(attributes.get("order"), executionKeywords.order, report) ?? "step",
     onFailure: readKeyword(attributes.get("on_failure"), executionKeywords.on_failure, report) ?? "host",
-    ...(attributes.has("on_host_removed") && {
-      forgetsRemovedHosts:
-        readKeyword(attributes.get("on_host_removed"), executionKeywords.on_host_removed, report) ===
-        "forget",
-    }),
+    ...(attributes.has("on_host_removed") && { forgetsRemovedHosts: onHostRemoved === "forget" }),
+    ...(onHostRemoved === "retire" && { retiresRemovedHosts: true }),
     ...(readKeyword(attributes.get("on_unreachable"), executionKeywords.on_unreachable, report) ===
       "skip" && {
       skipsUnreachable: true,

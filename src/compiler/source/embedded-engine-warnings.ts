@@ -1,6 +1,6 @@
 /** @module Warns about the parts of a configuration that OpenTofu and Terraform reject or do not run. */
 
-import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findUnmarkedDecryptionCalls } from "../emit/decryption-calls.ts";
 import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock } from "../model.ts";
 
@@ -20,6 +20,19 @@ export const findEmbeddedOnlyFeatures = ({
   ...analyzers.map(analyzerWarning),
   ...findUnmarkedDecryptionCalls({ sources, original }),
 ];
+
+/** Returns an error for each circuit that an external engine would apply in another order than it declares. */
+export const findRetiringCircuits = ({ circuits }: Configuration): readonly Diagnostic[] =>
+  circuits
+    .filter(({ retiresRemovedHosts }) => retiresRemovedHosts)
+    .map(({ name, range }) =>
+      errorDiagnostic(
+        "setting-requires-embedded-engine",
+        'on_host_removed = "retire" requires the embedded engine',
+        `OpenTofu and Terraform would delete the objects of a host that leaves circuit "${name}" before they build its successor. Remove the setting, and move a service in two applies: add the new host, and then remove the old one.`,
+        { range },
+      ),
+    );
 
 function checkRemoved({ from: { modules, resource }, range }: RemovedBlock): readonly Diagnostic[] {
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];

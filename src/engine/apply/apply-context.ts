@@ -192,19 +192,24 @@ export function skipIfBlocked(
   instance: PlannedInstance,
   after: Iterable<string>,
 ): boolean {
-  const { failureTracker, events, counter } = context;
+  const { failureTracker } = context;
   // If the delete half of a replacement failed or was skipped, it has already been reported. Do not report it twice.
   if (failureTracker.isFailedOrSkipped(instance)) return true;
   const because = getStopReason(context) ?? failureTracker.getSkipReason(instance, after);
-  if (because === undefined) return false;
-  if (context.shard?.repeated.has(instance)) {
-    context.shard.abandon(instance);
-    return true;
+  if (because !== undefined) skipBecause(context, instance, because);
+  return because !== undefined;
+}
+
+/** Records and reports that an instance is skipped. */
+export function skipBecause(context: ApplyContext, instance: PlannedInstance, because: string): void {
+  const { failureTracker, events, counter, shard } = context;
+  if (shard?.repeated.has(instance)) {
+    shard.abandon(instance);
+    return;
   }
   failureTracker.recordSkip(instance, because);
   counter.recordSkip(instance);
   events({ kind: "apply_skipped", subject: instance.subject, because, at: now() });
-  return true;
 }
 
 type ApplyEventAction = Extract<Event, { kind: "apply_start" }>["action"];
@@ -243,7 +248,8 @@ export function emitApplyStart(
 ) {
   const { subject, type, existing, marks, decision } = instance;
   const isDeletion = action === "delete" || decision.removesFirst;
-  const phase = !isDeletion ? "apply" : deposed === undefined ? "destroy" : "destroy_deposed";
+  const isLate = deposed !== undefined || decision.isRetired;
+  const phase = !isDeletion ? "apply" : isLate ? "destroy_deposed" : "destroy";
   shard?.track(instance, phase, "started");
   const at = now();
   const id = action === "create" ? undefined : getEventId(type, existing?.object, existing?.marks ?? []);

@@ -10,12 +10,13 @@ import {
   type PlannedInstance,
   toActionChange,
 } from "../plan/planned-instance.ts";
+import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import type { TaskGroup } from "./task-scheduler.ts";
 
 /**
  * A unit of work in an apply. It deletes a resource instance (`destroy`), creates or updates one (`apply`), reads a
- * data source (`read`), deletes a deposed object (`destroy_deposed`), applies several steps together (`step_sequence`),
+ * data source (`read`), deletes a deposed or retired object (`destroy_deposed`), applies several steps together (`step_sequence`),
  * applies a step on several hosts together (`shared_run`), or starts the next batch of hosts in a rollout (`start_host_batch`).
  */
 export type ApplyTask =
@@ -78,17 +79,28 @@ export interface TaskGraphInput {
 
 /**
  * Returns the instances whose objects are deleted before any create or update starts. These are the removed instances,
- * the disabled steps (rule L5) and the destroy-before-create replacements. Replaced handlers and handlers with a final
- * run come later.
+ * the disabled steps (rule L5) and the destroy-before-create replacements. Replaced handlers, handlers with a final
+ * run and the instances of retired hosts come later.
  */
 export const listEarlyDeletions = ({
   deletes,
   others,
   loaded,
 }: Omit<TaskGraphInput, "hostSchedules">): readonly PlannedInstance[] => [
-  ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded) && !isFinalRun(instance)),
+  ...deletes.filter(
+    (instance) =>
+      !isLeftoverDeposed(instance, loaded) && !isFinalRun(instance) && !instance.decision.isRetired,
+  ),
   ...others.filter((one) => one.decision.removesFirst || (isDeletedFirst(one) && !isDeletedLate(one))),
 ];
+
+/** Returns the deletions on retired hosts, which follow all other tasks (rule C29). */
+export const listRetirements = ({ deletes }: Pick<TaskGraphInput, "deletes">): readonly PlannedInstance[] =>
+  deletes.filter(({ decision }) => decision.isRetired);
+
+/** Returns, for each resource with deletions, the resources whose failed deletion on a host prevents its own. */
+export const findDeleteDependencies = (work: Omit<TaskGraphInput, "hostSchedules">) =>
+  destroyDependencies(groupByResource([...listEarlyDeletions(work), ...listRetirements(work)]), work.loaded);
 
 const isDeletedFirst = ({ decision }: PlannedInstance): boolean =>
   decision.runsAhead || (decision.action === "replace" && decision.createFirst !== true);

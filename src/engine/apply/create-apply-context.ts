@@ -11,12 +11,11 @@ import { isDroppedAttributeWarning } from "../evaluate/variables/dropped-attribu
 import { indexByResource } from "../plan/change-reasons.ts";
 import { markedObject, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
-import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import { setUnappliedValue } from "../plan/unapplied-instances.ts";
 import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import { type ApplyContext, type ApplyOptions, reportAll } from "./apply-context.ts";
 import { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
-import { listEarlyDeletions } from "./apply-task.ts";
+import { findDeleteDependencies } from "./apply-task.ts";
 import { FailureTracker } from "./failure-tracker.ts";
 import { FreezeGate } from "./freeze-gate.ts";
 import { HandlerInvalidation } from "./handler-invalidation.ts";
@@ -80,9 +79,7 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
       loaded.circuitOrder.ranks,
     ),
     expansions: new Map(),
-    deleteDependencies:
-      shard?.deleteDependencies ??
-      destroyDependencies(groupByResource(listEarlyDeletions({ ...decided, loaded })), loaded),
+    deleteDependencies: shard?.deleteDependencies ?? findDeleteDependencies({ ...decided, loaded }),
     deposedKeys: new Map(),
     idleRevisions: new Set(),
     batches: groupByHostBatch(

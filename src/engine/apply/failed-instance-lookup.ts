@@ -13,6 +13,7 @@ export interface TrackedInstance extends Pick<PlannedInstance, "resource" | "key
   readonly runsForAllHosts: boolean;
   /** Whether the instance is a step that the plan deletes or replaces. */
   readonly deletesFirst: boolean;
+  readonly isRetired?: true;
 }
 
 export interface InstanceFailureRecord {

@@ -74,6 +74,9 @@ export class FailureTracker {
   /** The reads with another result than in the plan: the name of the first such instance, keyed by resource address. */
   readonly outdatedReads = new Map<string, string>();
 
+  /** The reason for the first change that has failed or was left out, apart from the deletions on retired hosts. */
+  firstObstacle: string | undefined;
+
   /** Everything that has been recorded, in order. Another tracker can {@link replay} it. */
   readonly log: FailureLogEntry[] = [];
 
@@ -183,6 +186,8 @@ export class FailureTracker {
 
   /** Takes an entry from the log of another tracker into account, without adding it to this tracker's log. */
   replay(entry: FailureLogEntry): void {
+    const isObstacle = "instance" in entry && entry.kind !== "ignored" && !entry.instance.isRetired;
+    if (isObstacle) this.firstObstacle ??= entry.because;
     if (entry.kind === "stop") {
       this.#stopped.getOrInsert(entry.circuit, entry.because);
     } else if (entry.kind === "outdated_read") {
@@ -342,6 +347,7 @@ const toTrackedInstance = (instance: TrackerInput): TrackedInstance => ({
   subject: instance.subject,
   isAfterAction: isAfterAction(instance),
   runsForAllHosts: runsForAllHosts(instance),
+  ...(instance.decision.isRetired && { isRetired: true }),
   deletesFirst:
     instance.subject.role === "step" && ["delete", "replace"].includes(getScheduledAction(instance.decision)),
 });

@@ -27,6 +27,7 @@ import type { FreezeExclusion } from "./freeze-gate.ts";
 import { prefetchReplacements } from "./prefetch-replacements.ts";
 import { runPreflightCheck } from "./preflight.ts";
 import { requestRestore } from "./request-restore.ts";
+import { retireInstance } from "./retirement-tasks.ts";
 import { createServiceWatches } from "./service-monitors.ts";
 import { applySharedHandler } from "./shared-handlers.ts";
 import { applyStepSequence } from "./step-sequences/apply-step-sequence.ts";
@@ -71,7 +72,8 @@ const instanceTaskRunners = {
   destroy: destroyInstance,
   apply: applyInstance,
   read: readInstance,
-  destroy_deposed: destroyDeposed,
+  destroy_deposed: (context: ApplyContext, instance: PlannedInstance) =>
+    instance.decision.isRetired ? retireInstance(context, instance) : destroyDeposed(context, instance),
 };
 
 /**

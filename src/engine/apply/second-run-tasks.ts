@@ -9,20 +9,21 @@ import { createRelevanceCheck } from "../plan/shared-handler-origins.ts";
 import {
   type ApplyTask,
   listDeposedDeletions,
+  listRetirements,
   type SharedHandlerTask,
   type TaskGraphInput,
 } from "./apply-task.ts";
 import type { DeposedGroup } from "./deposed-object-tasks.ts";
 import { applyGroupName, getCircuitFleet, getPartition } from "./instance-scheduling-groups.ts";
 
-/** Returns the instances whose deposed objects are deleted after a shared handler that they notify, or used to notify. */
+/** Returns the instances whose deposed or retired objects are deleted after a shared handler that they notify, or used to notify. */
 export function listLateDeletions(
   handler: PlannedInstance,
   work: TaskGraphInput,
 ): readonly PlannedInstance[] {
   const seen = getSeenRevisions(handler);
   const { notifiers, allPredecessors } = handler.loaded!;
-  return listDeposedDeletions(work).filter(
+  return [...listDeposedDeletions(work), ...listRetirements(work)].filter(
     (step) =>
       notifiers.includes(step.resource) ||
       (seen.has(getStoredRevision(step)) && allPredecessors.includes(step.resource)),

@@ -1,6 +1,6 @@
 /**
  * @module Arranges the tasks of an apply into groups for {@link runGroups}. Deletions come first. Creates and updates
- * follow, ordered by step, by host batch or by host. Deposed objects are deleted last.
+ * follow, ordered by step, by host batch or by host. Deposed objects are deleted next, and those of retired hosts last.
  */
 
 import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
@@ -34,6 +34,7 @@ import {
   type InstanceSchedulingGroup,
   listPartitions,
 } from "./instance-scheduling-groups.ts";
+import { buildRetirementGroups } from "./retirement-tasks.ts";
 import { buildSecondRunGroups } from "./second-run-tasks.ts";
 import { listSharedHandlerTasks } from "./shared-handlers.ts";
 import { createStepSequenceTasks, findStepSequences } from "./step-sequences/find-step-sequences.ts";
@@ -44,12 +45,15 @@ export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
     listBatchStart(getCircuitFleet(work, circuit), batch),
   );
   const deposedGroups = buildDeposedGroups(work);
-  const lateGroups = [...deposedGroups, ...buildSecondRunGroups(applyGroups, deposedGroups, work)];
+  const retirements = (earlier: readonly Group[]) => buildRetirementGroups(work, earlier);
+  const secondRuns = buildSecondRunGroups(applyGroups, [...deposedGroups, ...retirements([])], work);
+  const lateGroups = [...deposedGroups, ...secondRuns];
   const inBatches = [...deleteGroups, ...applyGroups, ...lateGroups.filter((one) => one.isInBatch)];
   return [
     ...buildGateGroups(inBatches, work),
     ...withCircuitBarriers(inBatches, work),
     ...lateGroups.filter((one) => !one.isInBatch),
+    ...retirements([...deleteGroups, ...applyGroups, ...deposedGroups]),
   ];
 }
 

@@ -4,6 +4,7 @@
  * Every command loads this file, so the rest of this folder is imported lazily. Importing it eagerly would increase the
  * start-up time of a plan by about 20%.
  */
+import { collectConfigurations, findRetiringCircuits } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { embeddedEngine, loadStateLocation } from "../embedded/embedded-engine.ts";
@@ -65,7 +66,10 @@ export function createExternalEngine(program: string, selectingOptions: readonly
 
     async startRun(request) {
       if (request.keepsGoing) return createFailedRun([keepGoingError]);
+      if (request.selection.runOnceOn) return createFailedRun([runOnceOnError]);
       const { project, connections, selection, refresh } = request;
+      const retiring = collectConfigurations(project.configuration).flatMap(findRetiringCircuits);
+      if (retiring.length > 0) return createFailedRun(retiring);
       const names = await skipUnreachableHosts(project, selection, connections, refresh);
       const { startExternalRun } = await import("./run/external-run.ts");
       return startExternalRun(buildRunOptions(program, request, names));

@@ -39,7 +39,9 @@ export function buildHostSchedules(
       drainedByProcedures,
       keptHosts,
     };
-    const own = instances.filter(({ subject }) => subject.circuit === name && !subject.isShared);
+    const own = instances.filter(
+      ({ subject, decision }) => subject.circuit === name && !subject.isShared && !decision.isRetired,
+    );
     const schedule = scheduleHosts(circuit, own, scheduled, scopes.scope({}, undefined, module), problems);
     const hosts = new Set(own.map(scheduled.getHost));
     const failedInPlan = failedHosts.filter(

@@ -6,12 +6,15 @@
  * other either: within a step batch, and in a circuit with `order = "host"`.
  */
 
-import { listEarlyDeletions, type TaskGraphInput } from "../../engine/apply/apply-task.ts";
+import {
+  findDeleteDependencies,
+  listEarlyDeletions,
+  type TaskGraphInput,
+} from "../../engine/apply/apply-task.ts";
 import { getCircuitFleet } from "../../engine/apply/instance-scheduling-groups.ts";
 import { buildTaskGroups } from "../../engine/apply/task-groups.ts";
 import { type DependenciesByNode, sortTopologically } from "../../engine/graph/topological-sort.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
-import { destroyDependencies, groupByResource } from "../../engine/plan/stored/destroy-order.ts";
 import { getPhase, isSharedCleanupStep } from "../../engine/procedure/maintenance-windows.ts";
 import { listInstanceMachines } from "./foreign-instance.ts";
 import {
@@ -61,7 +64,7 @@ export function assignStages(input: StageInput): StageAssignment {
   const positions = new Map<string, StagePosition>();
   const stageOf = new Map<string, number>();
   const batchStarts: BatchStart[] = [];
-  const deleteDependencies = destroyDependencies(groupByResource(listEarlyDeletions(input)), input.loaded);
+  const deleteDependencies = findDeleteDependencies(input);
   const checking = listEarlyCheckingShards(input, deleteDependencies);
   const stages: StageWork[] = checking.size === 0 ? [] : [{ ...createStageWork(), shards: checking }];
   const start: StagePosition = { stage: stages.length };

@@ -72,7 +72,8 @@ function getLastStage(schedule: StageSchedule, change: PlannedChange): number {
     schedule.stageOf.get(getStageKey(schedule, instance, phase)) ??
     schedule.stageOf.get(getStageKey(schedule, instance, phase, 0));
   if (action !== "delete") return (createFirst ? find("destroy_deposed") : find("apply"))!;
-  return ((change.deposed !== undefined && find("destroy_deposed")) || find("destroy")) ?? 0;
+  const isLate = change.deposed !== undefined || change.decision.isRetired === true;
+  return ((isLate && find("destroy_deposed")) || find("destroy")) ?? 0;
 }
 
 /** Counts the hosts of one shard that count towards the `max_failures` of each rollout, in the order of the schedule. */

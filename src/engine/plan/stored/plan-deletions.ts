@@ -1,6 +1,7 @@
 /** @module Plans the deletion of stored instances that were removed from the configuration or are being destroyed. */
 
 import type { Configuration } from "../../../compiler/index.ts";
+import { asStoppedService } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Decision, KeepOnHostReason, Reason } from "../../../revision/plan-decision.ts";
 import { isNull } from "../../../values/value.ts";
@@ -16,6 +17,7 @@ import { createHostRemovalTest } from "./removal-cause.ts";
 import { instanceRemovalReason, isHostListed, resourceRemovalReason } from "./removal-reason.ts";
 import { collectRemovedBlocks, type DeclaredRemovedBlock, matchesRemovedBlock } from "./removed-blocks.ts";
 import { findRetainedInstances, overridesDecision } from "./retained-instances.ts";
+import { findRetiredInstances } from "./retired-instances.ts";
 
 /**
  * Plans the deletion of objects that are no longer needed, including deposed objects. Objects that options such as
@@ -51,12 +53,17 @@ export async function planDeletes(
       .filter((one) => one.subject.circuit === undefined && !reasons.has(one))
       .map(({ subject, before: object }) => ({ subject, object })),
   ]);
+  const retired = findRetiredInstances(planning, toDelete);
   const deletes = await Promise.all(
     toDelete.map(async (instance) => {
-      const keeps = retained.get(instance);
+      const stopped = retired.stopped.has(instance)
+        ? asStoppedService(instance.type.name, instance.object)
+        : undefined;
+      // A module's `on_remove` protects its data, but must not keep the service of a retired host running.
+      const keeps = stopped === undefined ? retained.get(instance) : undefined;
       const isForgotten = skipsDestroy(planning, removed, instance);
       const deletion = await planDelete(
-        instance,
+        stopped === undefined ? instance : { ...instance, object: stopped },
         loaded.resources.get(instance.resource),
         reasons.get(instance)!,
         provider,
@@ -73,6 +80,7 @@ export async function planDeletes(
     }),
   );
   const planned = deletes
+    .map((one, i) => (one && retired.late.has(toDelete[i]!) ? asRetired(one) : one))
     .filter((instance) => instance !== undefined)
     .map((one) => (planning.isUnsettled(one.resource, one.key) ? { ...one, unsettled: true } : one));
   for (const instance of planned)
@@ -141,6 +149,18 @@ export function skipsDestroy(
 /** Checks whether the engine removes an instance from the state itself, so that the provider cannot connect to its host. */
 export const isLeftUntouched = ({ keeps }: Pick<Decision, "keeps">): boolean =>
   keeps === "host_gone" || keeps === "host_removed" || keeps === "module_kept" || keeps === "forgotten";
+
+const asRetired = (instance: PlannedInstance): PlannedInstance => ({
+  ...instance,
+  decision: {
+    ...instance.decision,
+    isRetired: true,
+    reasons: instance.decision.reasons.map((reason) => ({
+      ...reason,
+      cause: "is on a host that is retired after all other changes",
+    })),
+  },
+});
 
 const withKeptObject = (instance: PlannedInstance, keeps: KeepOnHostReason): PlannedInstance => ({
   ...instance,

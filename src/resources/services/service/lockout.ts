@@ -2,6 +2,7 @@
 
 import {
   type Diagnostic,
+  findServicesByUnit,
   lines,
   lockoutWarning,
   type PlanContext,
@@ -38,6 +39,15 @@ const essentialServices = [
     exception: "the user is root",
   },
 ];
+
+/** The services through which a login may reach the host or find its account, and those of the init system. */
+const loginInfrastructure = /^(?:systemd-|dbus|wg-quick@|openvpn|strongswan|tailscaled|sssd|nslcd|winbind)/;
+
+/** Checks whether a service belongs to the login, the network or the firewall. */
+export const isEssentialService = (name: string): boolean =>
+  essentialServices.some(({ pattern }) => pattern.test(name)) ||
+  loginInfrastructure.test(name) ||
+  findServicesByUnit(name).length > 0;
 
 /**
  * Warns about a possible lockout if a step stops, disables or masks a service that logins need, or starts a firewall.
