@@ -24,7 +24,7 @@ import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../valu
 import type { PlanRequest } from "../provider.ts";
 import { withConfiguredValues } from "../terraform-value-conversion.ts";
 import type { PrivateData } from "./private-data.ts";
-import { computeFingerprint, readFingerprint } from "./secret-fingerprint.ts";
+import { computeFingerprint, isReplicated, readFingerprint } from "./secret-fingerprint.ts";
 import type { SecretHasher } from "./secret-hash.ts";
 
 /** The hashes of write-only values, keyed by setting name. */
@@ -236,7 +236,8 @@ export async function withIntactFlags(
     // drift.
     if (kind.schema.attributes[intact]?.observed !== true) continue;
     const found = readFingerprint(kind, object, facts, name);
-    reported[intact] = found !== undefined && (await hashes.matches(stored, found));
+    reported[intact] =
+      found === undefined ? isReplicated(kind, object, facts, name) : await hashes.matches(stored, found);
   }
   return Object.keys(reported).length === 0 ? object : { ...object, ...reported };
 }

@@ -98,6 +98,8 @@ export type HostSecret =
        * a derived value, such as a salted hash, it is any string that changes with that value.
        */
       readonly fingerprint: string | undefined;
+      /** Set if the host copies the value from another one, where it is checked for drift instead. */
+      readonly isReplicated?: true;
     }
   | {
       /** The values that the step may have written, starting with the one that is in effect. A secret form requires them. */

@@ -14,7 +14,6 @@
 import {
   type Desired,
   type Diagnostic,
-  defineStep,
   findUnmetSettings,
   independentBatch,
   knownSettings,
@@ -57,6 +56,7 @@ import {
   loginSettingNames,
   planServerDefaults,
 } from "../shared/settings.ts";
+import { definePostgresqlStep } from "../shared/standby.ts";
 import { type DatabaseSettings, databaseSettings } from "./schema.ts";
 
 interface DatabaseFacts extends PostgresqlServerFacts {
@@ -73,7 +73,7 @@ const querySettings = ["name", "extensions", ...loginSettingNames] as const;
 
 type PostgresqlDatabaseQueryKey = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 
-export const postgresqlDatabaseKind = defineStep({
+export const postgresqlDatabaseKind = definePostgresqlStep({
   name: "postgresql_database",
   inImage: "refuse",
   description:

@@ -16,7 +16,6 @@
 import {
   type Desired,
   type Diagnostic,
-  defineStep,
   definiteValue,
   errorAt,
   ignored,
@@ -59,6 +58,7 @@ import {
   selectJson,
 } from "../shared/psql.ts";
 import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
+import { definePostgresqlStep } from "../shared/standby.ts";
 import { claimGrant } from "./claims.ts";
 import {
   type GrantObjectSelector,
@@ -111,7 +111,7 @@ type PostgresqlGrantQueryKey = Pick<Stored<GrantSettings>, (typeof querySettings
  */
 type GrantIdentity = Pick<PostgresqlGrantQueryKey, (typeof identity)[number]>;
 
-export const postgresqlGrantKind = defineStep({
+export const postgresqlGrantKind = definePostgresqlStep({
   name: "postgresql_grant",
   inImage: "refuse",
   description:

@@ -9,11 +9,11 @@
  * - A `search_path` with several schemas is stored as a single name.
  * - The host needs a Python database driver.
  */
+
 import {
   type ApplyRequest,
   type Desired,
   type Diagnostic,
-  defineStep,
   findUnmetSettings,
   independentBatch,
   knownEntries,
@@ -35,6 +35,7 @@ import { isPasswordUnchanged } from "../shared/password.ts";
 import { subtractNames } from "../shared/privileges.ts";
 import { inTransaction, postgresqlLock, psql, quoteIdentifier, quoteLiteral } from "../shared/psql.ts";
 import { createServerIdHooks, lockoutError, planServerDefaults } from "../shared/settings.ts";
+import { definePostgresqlStep } from "../shared/standby.ts";
 import { getRoleValues, type PostgresqlRoleQueryKey, type RoleFacts, roleFacts } from "./facts.ts";
 import { buildInheritStatements, buildRevokeStatement } from "./memberships.ts";
 import { checkOwnRole } from "./own-role.ts";
@@ -42,7 +43,7 @@ import { buildMarkStatement, isMarked, revokeAccess, roleRemoval } from "./remov
 import { type RoleSettings, roleFlags, roleSettings } from "./schema.ts";
 import { hashPassword, isHashOf } from "./scram.ts";
 
-export const postgresqlRoleKind = defineStep({
+export const postgresqlRoleKind = definePostgresqlStep({
   name: "postgresql_role",
   inImage: "refuse",
   description:

@@ -99,6 +99,8 @@ export interface PostgresqlServerFacts extends DatabaseServerIdentity {
   readonly self: string;
   /** Whether that role is a superuser, to which connection limits do not apply. */
   readonly isSuperuser: boolean;
+  /** Whether the server replays the changes of a primary, and is therefore read-only. */
+  readonly isStandby?: boolean;
   /** The version of the server as a number, such as 150004 for 15.4. */
   readonly version: number;
   readonly roles: readonly string[];
@@ -135,6 +137,7 @@ export const postgresqlFacts = <
     common: selectJson({
       self: "session_user",
       isSuperuser: "(SELECT rolsuper FROM pg_roles WHERE rolname = session_user)",
+      isStandby: "pg_is_in_recovery()",
       version: "current_setting('server_version_num')::int",
       roles: "ARRAY(SELECT rolname FROM pg_roles)",
       databases: "ARRAY(SELECT datname FROM pg_database)",
