@@ -14,6 +14,7 @@ locals {
 
   settings = merge(
     { password_encryption = "scram-sha-256", log_lock_waits = "on" },
+    local.replication_settings,
     var.settings,
     { port = tostring(var.port) },
   )
@@ -43,6 +44,7 @@ locals {
   access_rules = concat(
     ["local all all peer", "local replication all peer", "host all all 127.0.0.1/32 scram-sha-256", "host all all ::1/128 scram-sha-256"],
     [for rule in var.access : "${rule.tls ? "hostssl" : "host"} ${rule.database} ${rule.role} ${rule.from} scram-sha-256"],
+    local.replication_rules,
   )
   debian_rules = concat(
     ["local all postgres peer"],
@@ -66,6 +68,40 @@ circuit "postgresql" {
         condition     = host.facts.os.family == "debian"
         error_message = "This module only supports Debian and Debian-based distributions."
       }
+      precondition {
+        condition     = !local.is_replicated || contains(keys(local.members), local.primary)
+        error_message = "replication.primary must be the name of a host of the circuit."
+      }
+      precondition {
+        condition     = !local.is_replicated || length(setsubtract(var.listen, ["localhost", "127.0.0.1", "::1"])) > 0
+        error_message = "The other hosts must reach this server. Add its address to listen."
+      }
+    }
+  }
+
+  step "status" {
+    when = local.is_replicated
+    query {
+      run           = "${local.describe_cluster}describe"
+      known_in_plan = true
+    }
+  }
+
+  # An error would also stop the other steps of the host, such as the removal of an account. The steps below have a live
+  # condition instead, so they keep their objects while it is false.
+  step "mismatch" {
+    when = local.is_replicated
+    query {
+      run = "printf %s \"$MISMATCH\""
+      environment = {
+        MISMATCH = element(concat(local.mismatches, [
+          try(local.clusters[host.name].role, "") == "primary" && host.name != local.primary
+          ? "Run the switchover procedure for ${local.primary}, which rejoins the old primary ${host.name}."
+          : ""
+        ]), 0)
+      }
+      warning       = "The PostgreSQL steps are skipped, because the servers do not match the configuration."
+      known_in_plan = true
     }
   }
 
@@ -112,7 +148,50 @@ circuit "postgresql" {
     }
   }
 
+  locals {
+    matches    = step.mismatch.stdout == null || step.mismatch.stdout == ""
+    replicates = local.is_replicated && local.matches
+  }
+
+  # These packages create the postgres user and the client, but no cluster.
+  step "replication_packages" {
+    when = local.replicates
+    package {
+      names = ["postgresql-common", "postgresql-client-${var.major_version}"]
+    }
+  }
+
+  step "replication_password" {
+    when = local.replicates
+    file {
+      path           = local.password_file
+      secret_content = "*:*:*:replicator:${replace(coalesce(var.replication_password, "-"), "/[:\\\\]/", "\\$0")}\n"
+      owner          = "postgres"
+      mode           = "0600"
+    }
+  }
+
+  step "replication_tool" {
+    when = local.is_replicated
+    file {
+      path    = local.replication_tool
+      content = "#!/bin/sh\n# Managed by Conn3x: changes by hand are reverted.\nself=${host.name}\n${local.tool_script}"
+      owner   = "root"
+      mode    = "0755"
+    }
+  }
+
+  step "cluster" {
+    when = local.replicates
+    custom {
+      name   = "cluster ${var.major_version}/main"
+      read   = "[ -d ${local.config_directory} ] || [ -e ${local.new_marker} ]"
+      create = "${local.replication_tool} prepare ${local.primary}"
+    }
+  }
+
   step "package" {
+    when = local.matches
     package {
       name = "postgresql-${var.major_version}"
     }
@@ -120,6 +199,7 @@ circuit "postgresql" {
 
   # The validation runs as root, so it must not read postgresql.auto.conf from the real data directory.
   step "settings" {
+    when = local.matches
     file {
       path     = local.path
       content  = <<-EOT
@@ -137,11 +217,12 @@ circuit "postgresql" {
   }
 
   step "access" {
+    when = local.matches
     file {
       path    = "${local.config_directory}/pg_hba.conf"
       content = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
-        ${join("\n", local.access_rules)}${length(var.access) == 0 ? "\n" : ""}
+        ${join("\n", local.access_rules)}${length(var.access) + length(local.members) == 0 ? "\n" : ""}
       EOT
       owner   = "postgres"
       group   = "postgres"
@@ -151,9 +232,36 @@ circuit "postgresql" {
     on_remove = "keep"
   }
 
+  step "confirmed" {
+    when = local.replicates
+    custom {
+      name   = "permission to start ${local.unit}"
+      read   = host.name == local.primary ? "[ -e ${local.confirmed_marker} ]" : "true"
+      create = "${local.replication_tool} confirm"
+    }
+  }
+
+  # An old primary must not accept writes after a failover. The + runs the check as root.
+  step "guard" {
+    when = local.replicates
+    systemd_unit {
+      name    = "${local.unit}.service"
+      drop_in = "replication"
+      content = <<-EOT
+        [Unit]
+        Wants=network-online.target
+        After=network-online.target
+
+        [Service]
+        ExecStartPre=+${local.replication_tool} guard
+      EOT
+    }
+  }
+
   # This unit starts all clusters at boot. It is active even if they are stopped, so the next step manages the
   # cluster's own unit.
   step "at_boot" {
+    when = local.matches
     service {
       name    = "postgresql"
       enabled = true
@@ -161,6 +269,7 @@ circuit "postgresql" {
   }
 
   step "service" {
+    when = local.matches
     service {
       name    = local.unit
       running = true
@@ -169,6 +278,7 @@ circuit "postgresql" {
 
   # A stopped server has no overrides to report, because the step above already shows it.
   step "overrides" {
+    when = local.matches
     custom {
       name = "settings of ${local.unit}"
       cwd  = "/"
@@ -188,6 +298,7 @@ circuit "postgresql" {
 
   module "other_files" {
     source   = "conn3x//overrides"
+    when     = local.matches
     path     = local.path
     revision = step.settings.revision
     settings = merge(local.settings, { listen_addresses = join(",", var.listen) })
@@ -278,7 +389,7 @@ circuit "postgresql" {
   }
 
   step "pending_settings" {
-    when       = !var.restart
+    when       = !var.restart && local.matches
     depends_on = [handler.reload, handler.restart_if_needed]
     query {
       run     = "${local.query} \"SELECT string_agg(name, ' ') FROM pg_settings WHERE pending_restart\" 2>/dev/null || true"
@@ -298,7 +409,7 @@ circuit "postgresql" {
   # The keys are positions, because an address may be known only after apply.
   step "socket" {
     for_each = { for index, address in var.listen : index => address }
-    when     = contains(local.addresses, each.value)
+    when     = local.matches && contains(local.addresses, each.value)
     custom {
       name = "${local.unit} on ${each.value}"
       cwd  = "/"
@@ -330,8 +441,40 @@ circuit "postgresql" {
     }
   }
 
+  step "replicator" {
+    when       = local.replicates
+    depends_on = [handler.reload, handler.restart_if_needed]
+    postgresql_role {
+      name        = "replicator"
+      password    = var.replication_password
+      login       = true
+      replication = true
+      login_port  = var.port
+    }
+  }
+
+  step "standby" {
+    when = local.replicates
+    custom {
+      name   = "copy of the primary in ${local.data_directory}"
+      read   = "[ -e ${local.data_directory} ] && [ ! -e ${local.new_marker} ]"
+      create = "${local.replication_tool} clone ${local.primary}"
+    }
+  }
+
+  step "metrics" {
+    when = local.replicates
+    timer {
+      name        = "postgresql-replication-metrics"
+      description = "Report the replication lag to the node exporter"
+      on_calendar = "minutely"
+      command     = "${local.replication_tool} metrics"
+    }
+  }
+
   step "role" {
     for_each   = var.roles
+    when       = local.matches
     depends_on = [handler.reload, handler.restart_if_needed]
     postgresql_role {
       name             = each.key
@@ -349,6 +492,7 @@ circuit "postgresql" {
 
   step "database" {
     for_each = var.databases
+    when     = local.matches
     postgresql_database {
       name       = each.key
       owner      = each.value.owner
@@ -368,4 +512,9 @@ output "port" {
 output "unit" {
   description = "The name of the cluster's systemd unit."
   value       = local.unit
+}
+
+output "addresses" {
+  description = "The addresses of all servers with replication, starting with the primary. Clients also set target_session_attrs=read-write."
+  value       = distinct(concat([for name, address in local.members : address if name == local.primary], values(local.members)))
 }

@@ -125,6 +125,34 @@ variable "databases" {
   nullable = false
 }
 
+variable "replication" {
+  description = "Streams the data of one host to all other hosts of the circuit. By default, each host is an independent server."
+  type = object({
+    primary      = string                    # the name of a host
+    addresses    = optional(map(string), {}) # by host name, if it is not host.address
+    retained_wal = optional(string, "2GB")   # how far a standby may fall behind before it needs a new copy
+  })
+  default = null
+
+  validation {
+    condition     = can(regex("^\\d+(MB|GB|TB)$", try(var.replication.retained_wal, "1GB")))
+    error_message = "The value of retained_wal must be a size such as \"512MB\" or \"2GB\"."
+  }
+}
+
+variable "replication_password" {
+  description = "The password of the role replicator, which replication requires. It is not stored in plans or the state."
+  type        = string
+  default     = null
+  sensitive   = true
+  ephemeral   = true
+
+  validation {
+    condition     = var.replication == null || can(regex("^[^\\r\\n]+$", var.replication_password))
+    error_message = "Replication requires a replication_password without line breaks."
+  }
+}
+
 variable "replace_existing" {
   description = "Whether the first apply may remove the addresses and access rules that an existing server has. By default, the plan fails and names them."
   type        = bool

@@ -12,6 +12,7 @@ export const testsByFolder = {
     "e2e/circuits/system",
     "e2e/circuits/lamp",
     "e2e/circuits/policy-hosts",
+    "e2e/circuits/replication",
     "e2e/circuits/web-services",
     "e2e/circuits/web-containers",
     "e2e/circuits/backend-services",
@@ -29,6 +30,7 @@ export const testsByFolder = {
   "circuits/logrotate": ["integration/cli/circuits", "e2e/circuits/logrotate"],
   "circuits/mail_relay": ["integration/cli/circuits", "e2e/circuits/mail-relay"],
   "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],
+  "circuits/postgresql_switchover": ["integration/cli/circuits", "e2e/circuits/replication"],
   "circuits/release": [
     "integration/cli/circuits",
     "e2e/circuits/backup-and-release",

@@ -35,7 +35,7 @@ function lintCall(name: string, call: string) {
       sensitive = true
       ephemeral = true
     }
-    ${name === "patch" ? "procedure" : "circuit"} "site" {
+    ${["patch", "postgresql_switchover"].includes(name) ? "procedure" : "circuit"} "site" {
       hosts = { web1 = "192.0.2.1" }
       ${call}
     }\n`,

@@ -15,7 +15,8 @@ test("every ready-made circuit has a scenario", () => {
   // The patch module belongs in a procedure, and patch.test.ts runs it.
   // The release module needs an application to deploy, and release.test.ts runs it.
   // The worker module needs Temporal and a backend, and worker.test.ts runs it.
-  const others = ["README.md", "logrotate", "patch", "release", "worker"];
+  // The postgresql_switchover module needs two servers, and replication.test.ts runs it.
+  const others = ["README.md", "logrotate", "patch", "postgresql_switchover", "release", "worker"];
   // These modules need a second machine or packages from the second repository, and have their own test files.
   others.push("acme", "apache", "docker", "fail2ban", "mail_relay", "mariadb", "php_fpm", "wireguard");
   const circuits = readdirSync(join(repositoryRoot, "circuits")).filter((name) => !others.includes(name));

@@ -212,6 +212,7 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["php_fpm", 'pools = { a = {} }\nsettings = { "session.save_path" = "2;/a" }', "value after a semicolon"],
     ["php_fpm", 'pools = { a = { settings = { "ping.response" = "a;b" } } }', "setting after a semicolon"],
     ["postgresql", 'major_version = 15\npasswords = { a = "HUSH" }', "defined in roles"],
+    ["postgresql_switchover", 'primary = ""', "must be the name of a host"],
     ["redis", 'password = "HUSH"', "at least 16 characters"],
     [
       "release",

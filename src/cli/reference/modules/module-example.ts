@@ -32,6 +32,7 @@ const exampleArguments: Readonly<Record<string, string>> = {
     roles = { shop = {} }
     passwords = { shop = var.password }
     databases = { shop = { owner = "shop" } }`,
+  postgresql_switchover: 'primary = "web1"',
   redis: 'password = var.password\nmax_memory = "64mb"',
   release: `path = "/srv/shop"
     release = "1.0.0"

@@ -1,0 +1,6 @@
+run "rejects_an_unknown_host" {
+  variables {
+    primary = "nowhere"
+  }
+  expect_failures = [step.member]
+}
