@@ -43,6 +43,7 @@ locals {
     if opens_repository ${local.password_file}; then
       access=${local.password_file}
     elif ! with_new_password opens_repository /dev/stdin && ! with_new_password restic_with /dev/stdin init; then
+      with_new_password restic_with /dev/stdin --no-lock cat config >/dev/null
       echo "The repository is unreachable, or neither the new password nor the one on the host opens it. On a rebuilt host, first apply the password that the backups have." >&2
       exit 1
     fi

@@ -51,6 +51,8 @@ describeLab("the reason for a failure", { timeout: 240_000 }, () => {
     }`);
     await project.run(0, "init");
     await project.apply();
+    // A host that still has the previous password would rotate it.
+    await lab.hosts[0].must("rm /etc/restic-backup/password");
     const output = await project.fail("-var=password=Qm4vT8-another-one");
     expect(output).toContain("wrong password or no key found");
     expectNoTrace("the output", output, [password, "Qm4vT8"]);
