@@ -217,11 +217,12 @@ file {\npath = "/srv/loop${count}-\${each.key}"\ncontent = "${content}"\n}`;
         return countWholeRun(join(directory, log));
       };
       await apply("one", "first");
-      expect(await apply("one", "no-op")).toEqual({ roundTrips: 9, channels: 1 });
+      // The persistent shell, and the query for sites that the module would take over.
+      expect(await apply("one", "no-op")).toEqual({ roundTrips: 9, channels: 2 });
       const { roundTrips, channels } = await apply("two", "edit");
       expect(roundTrips).toBeLessThanOrEqual(maxEditRoundTrips);
-      // The persistent shell, the validated write, the check and the reload.
-      expect(channels).toBe(4);
+      // The same two, the validated write, the check and the reload.
+      expect(channels).toBe(5);
     },
   );
 });

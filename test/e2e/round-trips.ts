@@ -42,7 +42,8 @@ export function countWholeRun(logDirectory: string): Readonly<Record<"roundTrips
     .map(([, time, seconds]) => Date.parse(time!) - 1000 * Number(seconds))
     .sort((a, b) => a - b);
   const waits = [...log.matchAll(/^(\S+) {2}#\d+ (?:file|command|script)\b.*:$/gm)].map(([, time], n) => {
-    // The first channel is that of the persistent shell.
+    // The first channel is that of the persistent shell. A channel that is needed before the login opens together with it.
+    if (Date.parse(time!) <= starts[0]!) return 0;
     const shared = ends.filter((end) => end > starts[n + 1]! + roundingMs && end <= Date.parse(time!));
     return Math.max(0, channelRoundTrips - shared.length);
   });
