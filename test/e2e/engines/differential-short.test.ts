@@ -100,6 +100,9 @@ ${steps}}
   });
 });
 
+/** Only an external engine skips the handlers of healthy hosts. `blocked-handlers.test.ts` tests the note about that. */
+const skippedHostsNote = "Handlers are also pending on ";
+
 /**
  * Splits the output into sorted paragraphs and drops progress lines, whose timing differs between engines. Sorting is
  * necessary because external engines do not report the order of steps that are no longer configured.
@@ -114,6 +117,7 @@ const normalizeOutput = (output: string): readonly string[] =>
     )
     .split(/\n{2,}/)
     .map((paragraph) => paragraph.trim())
+    .filter((paragraph) => !paragraph.startsWith(skippedHostsNote))
     .sort();
 
 /**
