@@ -87,6 +87,8 @@ describeLab("renaming in the examples", { timeout: 300_000 }, () => {
   });
 
   test("plans no change on the host for quickstart, which calls a ready-made circuit", async () => {
+    // The module refuses to take over the sites of the other example.
+    await lab.hosts[0]!.reset();
     const project = copyExample("quickstart", lab.hosts[0]!.address);
     await project.apply();
     await expectOnlyMoves(project, [], addSuffix);
