@@ -88,9 +88,10 @@ circuit "postgresql" {
   }
 
   # An error would also stop the other steps of the host, such as the removal of an account. The steps below have a live
-  # condition instead, so they keep their objects while it is false.
+  # condition instead, so they keep their objects while it is false. Independent servers have no instance of this step,
+  # because it would make each host wait for the others.
   step "mismatch" {
-    when = local.is_replicated
+    for_each = toset(local.is_replicated ? ["servers"] : [])
     query {
       run = "printf %s \"$MISMATCH\""
       environment = {
@@ -149,7 +150,7 @@ circuit "postgresql" {
   }
 
   locals {
-    matches    = step.mismatch.stdout == null || step.mismatch.stdout == ""
+    matches    = alltrue([for check in step.mismatch : check.stdout == null || check.stdout == ""])
     replicates = local.is_replicated && local.matches
   }
 

@@ -1,5 +1,6 @@
 /** Tests that `conn3x//postgresql` with replication never loses or replaces data, whatever the configuration declares. */
 import { expect, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { createServerProject, enablePackages } from "./server-project.ts";
@@ -112,7 +113,18 @@ describeLab("replication", { timeout: 1_200_000 }, () => {
     await expectRows(web1, "1 2 3");
   });
 
-  test("clones a standby under OpenTofu", async () => {
+  test("leaves servers without replication independent of each other", async () => {
+    await Promise.all(lab.hosts.map((host) => host.reset()));
+    const project = await createServerProject(lab.lab, lab.hosts);
+    project.configure(`order = "host"
+      module "postgresql" {
+        source        = "conn3x//postgresql"
+        major_version = 15
+      }`);
+    expect(await project.run(0, "plan")).toContain("2 of 2 hosts will change");
+  });
+
+  test.each(findEngines().slice(0, 1))("clones a standby under $name", async ({ program }) => {
     const [web1, web2] = lab.hosts;
     await Promise.all(lab.hosts.map((host) => host.reset()));
     const project = await createServerProject(lab.lab, lab.hosts);
@@ -125,8 +137,8 @@ describeLab("replication", { timeout: 1_200_000 }, () => {
       roles                = { shop = {} }
       databases            = { shop = { owner = "shop" } }
     }`);
-    await project.apply("-engine=tofu");
-    await project.expectSettled("-engine=tofu");
+    await project.apply(`-engine=${program}`);
+    await project.expectSettled(`-engine=${program}`);
     await sql(web1, "CREATE TABLE t AS SELECT 1 AS n");
     await expect.poll(() => sql(web2, "SELECT n FROM t"), { timeout: 20_000 }).toBe("1\n");
   });
