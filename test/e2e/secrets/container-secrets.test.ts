@@ -33,7 +33,10 @@ describeLab("the secrets of containers", () => {
     ["container_network", 'name = "backend"; labels = { token = var.pw }'],
   ])("are refused in %s { %s }", { timeout: 60_000 }, async (kind, settings) => {
     const { run } = createProject(step("a", kind, settings));
-    const apply = async () => expect(await run("apply -auto-approve", 1)).toContain("in the process list");
+    const apply = async () =>
+      expect(await run("apply -auto-approve", 1)).toContain(
+        "every user of the host can read the process list",
+      );
     expect(await findCanary(apply)).toEqual([]);
   });
 });
