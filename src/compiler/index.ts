@@ -141,7 +141,7 @@ export { kindByAnsibleModule } from "./declare/ansible-keywords.ts";
 export { blockContents } from "./declare/block-contents.ts";
 export { findUnmarkedDecryptionCalls } from "./emit/decryption-calls.ts";
 export { needsOrder } from "./emit/order-check.ts";
-export { executionKeywords } from "./declare/host-execution-settings.ts";
+export { executionKeywords } from "./declare/execution-keywords.ts";
 export {
   barrierType,
   buildBarrierInput,

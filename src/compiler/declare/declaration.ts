@@ -8,7 +8,6 @@ import { memoize } from "../../values/memoize.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
 import type { ProcedureStepRole } from "../procedure-model.ts";
-import type { Delegation } from "./delegation.ts";
 
 /** The subset of a resource type's definition that the compiler needs. */
 export type ResourceTypeDeclaration = Pick<Kind, "role" | "name" | "type" | "schema"> &
@@ -157,6 +156,15 @@ export type SshDeclaration =
       /** The names of the settings that the object may have, if they are known at compile time. */
       readonly attributes?: ReadonlySet<string> | undefined;
     };
+
+export interface Delegation {
+  /** The host that does the work. It is a host name or an object with SSH settings. */
+  readonly runOn: Expression | undefined;
+  /** The set of host names, if `run_on` lists several. */
+  readonly targets?: Expression;
+  /** Whether the instances are left out of a run whose target is unreachable. */
+  readonly skipsDownTargets?: true;
+}
 
 interface StepOrHandlerDeclaration extends Delegation {
   readonly name: string;

@@ -6,18 +6,10 @@ import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diag
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isKnownString } from "../hosts/literal-expressions.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
-import { executionKeywords, readKeyword } from "./host-execution-settings.ts";
+import type { Delegation } from "./declaration.ts";
+import { executionKeywords, readKeyword } from "./execution-keywords.ts";
 
 export const delegationArguments = ["run_on", "on_unreachable"];
-
-export interface Delegation {
-  /** The host that does the work. It is a host name or an object with SSH settings. */
-  readonly runOn: Expression | undefined;
-  /** The set of host names, if `run_on` lists several. */
-  readonly targets?: Expression;
-  /** Whether the instances are left out of a run whose target is unreachable. */
-  readonly skipsDownTargets?: true;
-}
 
 /** Checks whether a `run_on` value lists several hosts, after `withTargetSets` has rewritten it. */
 export const isTargetSet = (runOn: Expression): boolean => runOn.kind === "call" && runOn.name === "toset";

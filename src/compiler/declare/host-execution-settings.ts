@@ -4,24 +4,15 @@
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { checkDuration, checkHostCount } from "../check/literal-values.ts";
-import { literalString } from "../hosts/literal-expressions.ts";
 import type { Rollout } from "../model.ts";
 import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";
 import type { HostExecutionSettings } from "./declaration.ts";
+import { executionKeywords, readKeyword } from "./execution-keywords.ts";
 import { readLiteralFlag } from "./step.ts";
 
 export const rolloutSettings = ["batch", "max_failures", "pause", "first"];
-
-/** The allowed values of the arguments that control the execution on several hosts. */
-export const executionKeywords = {
-  order: ["step", "host"],
-  on_failure: ["host", "stop"],
-  on_host_removed: ["destroy", "forget", "retire"],
-  on_unreachable: ["fail", "skip"],
-} as const;
 
 export const fleetAttributes: readonly string[] = [...Object.keys(executionKeywords), "concurrent"];
 
@@ -66,29 +57,4 @@ function declareRollout(block: Block, report: DiagnosticCallback): Rollout {
   checkHostCount(maxFailures, 0, report);
   checkDuration(pause, report);
   return { batch, maxFailures, pause, first };
-}
-
-/**
- * Reads a setting that must be one of a few literal strings. It cannot be an expression because it controls the
- * execution order.
- */
-export function readKeyword<W extends string>(
-  attribute: Attribute | undefined,
-  words: readonly W[],
-  report: DiagnosticCallback,
-): W | undefined {
-  if (attribute === undefined) return undefined;
-  const text = literalString(attribute.expression);
-  const word = words.find((one) => one === text);
-  if (word === undefined) {
-    report(
-      errorDiagnostic(
-        "invalid-keyword",
-        `Invalid value for "${attribute.name}"`,
-        `The value must be the literal string ${words.map((one) => `"${one}"`).join(" or ")}.`,
-        { range: attribute.expression },
-      ),
-    );
-  }
-  return word;
 }

@@ -7,7 +7,6 @@ import {
   type Plain,
   type SettingDeclarations,
   type StepDefinition,
-  type StepKind,
 } from "../../framework/index.ts";
 import type { PostgresqlServerFacts } from "./psql.ts";
 
@@ -27,7 +26,7 @@ export function definePostgresqlStep<
   S extends SettingDeclarations,
   F extends PostgresqlServerFacts,
   Q extends Plain,
->(definition: StepDefinition<S, F, Q, never>): StepKind {
+>(definition: StepDefinition<S, F, Q, never>): ReturnType<typeof defineStep<S, F, Q>> {
   const { read, preconditions, plan, apply, delete: remove, removal } = definition;
   const { exists, values, secret, warnings } = read;
   return defineStep<S, F, Q>({
