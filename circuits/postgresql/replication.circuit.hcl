@@ -3,7 +3,9 @@ locals {
   is_replicated = var.replication != null
   primary       = try(var.replication.primary, "")
   members       = { for name, member in circuit.postgresql.hosts : name => try(var.replication.addresses[name], member.address) if local.is_replicated }
+}
 
+locals {
   replication_tool = "/usr/local/sbin/postgresql-replication"
   password_file    = "/etc/postgresql-common/replicator.pgpass"
 
@@ -54,6 +56,9 @@ locals {
     for name, status in circuit.postgresql.steps.status : name => regex("^(?P<role>primary|standby) (?P<system>\\d+) (?P<timeline>\\d+)\\n$", status.stdout)
     if can(regex("^(primary|standby) \\d+ \\d+\\n$", status.stdout))
   }
+}
+
+locals {
   systems   = distinct([for cluster in local.clusters : cluster.system])
   timeline  = max(0, [for cluster in local.clusters : tonumber(cluster.timeline)]...)
   primaries = [for name, cluster in local.clusters : name if cluster.role == "primary" && tonumber(cluster.timeline) == local.timeline]

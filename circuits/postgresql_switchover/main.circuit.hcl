@@ -45,6 +45,7 @@ circuit "postgresql_switchover" {
     }
   }
 
+  # A procedure cannot edit the configuration, so it ends with the edit to make.
   step "declare" {
     when = host.name == var.primary
     query {
