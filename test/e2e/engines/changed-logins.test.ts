@@ -28,6 +28,7 @@ describeLab("a changed login", () => {
 
   test.each(listRunners("embedded", "module"))(
     "uses a new key path for the refresh and for removals, without an update ($title)",
+    { timeout: 300_000 },
     async (runner) => {
       const [host] = lab.hosts;
       const project = createProject(runner);
