@@ -43,11 +43,15 @@ const essentialServices = [
 /** The services through which a login may reach the host or find its account, and those of the init system. */
 const loginInfrastructure = /^(?:systemd-|dbus|wg-quick@|openvpn|strongswan|tailscaled|sssd|nslcd|winbind)/;
 
-/** Checks whether a service belongs to the login, the network or the firewall. */
-export const isEssentialService = (name: string): boolean =>
-  essentialServices.some(({ pattern }) => pattern.test(name)) ||
-  loginInfrastructure.test(name) ||
-  findServicesByUnit(name).length > 0;
+/** Checks whether the service of a step belongs to the login, the network or the firewall. */
+export function isEssentialService({ name }: Readonly<Record<string, unknown>>): boolean {
+  if (typeof name !== "string") return false;
+  return (
+    essentialServices.some(({ pattern }) => pattern.test(name)) ||
+    loginInfrastructure.test(name) ||
+    findServicesByUnit(name).length > 0
+  );
+}
 
 /**
  * Warns about a possible lockout if a step stops, disables or masks a service that logins need, or starts a firewall.
