@@ -178,7 +178,7 @@ circuit "postgresql" {
       path    = local.replication_tool
       content = "#!/bin/sh\n# Managed by Conn3x: changes by hand are reverted.\nself=${host.name}\n${local.tool_script}"
       owner   = "root"
-      mode    = "0755"
+      mode    = "0700"
     }
   }
 
