@@ -60,7 +60,7 @@ test("each command compiles the recorded kilobytes, rounded up to 50", async () 
     {
       "completion bash": 250,
       "help": 250,
-      "plan": 2950,
+      "plan": 3000,
       "validate": 1700,
     }
   `);
