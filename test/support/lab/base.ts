@@ -58,6 +58,7 @@ const serverPackages = [
   "apache2 php-fpm php-mysql php-curl php-gd php-mbstring php-xml php-zip wordpress wordpress-theme-twentytwentythree",
   "certbot pebble postfix libsasl2-modules fail2ban python3-systemd wireguard-tools wireguard-go iputils-ping",
   "netplan.io ifupdown network-manager iptables-persistent udev",
+  "keepalived prometheus prometheus-alertmanager prometheus-blackbox-exporter",
 ].flatMap((line) => line.split(" "));
 
 /** The packages that an image installs and offers in its two repositories. */
