@@ -22,6 +22,7 @@ import {
 } from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
+import { buildLastingListedTargets, buildQualifiedKey, groupByListedTarget } from "./target-instances.ts";
 import type { HandlerTriggers } from "./triggers.ts";
 
 /** The instance key for a target that `run_on` defines with an object, whose address may be unknown in the plan. */
@@ -90,17 +91,20 @@ export function buildTargets(
   base: ScopeBase,
   context: StepCompileContext,
 ): Expression {
-  if (handler.targets !== undefined) return buildListedTargets(handler.targets, base, context);
-  const runOn = handler.runOn!;
-  const build = buildAt(runOn);
+  const build = buildAt(handler.targets ?? handler.runOn!);
+  const allHosts = build.path("local", hostsLocalName(context.circuit.name));
+  const list =
+    handler.targets && resolveExpression(handler.targets, createForEachScope(base), context.report);
+  const byTarget = list
+    ? groupByListedTarget(allHosts, list, build)
+    : build.forObject({
+        valueName: "host",
+        collection: allHosts,
+        key: buildTargetKey(handler.runOn!, base, build),
+        value: build.path("host"),
+        grouped: true,
+      });
   const hosts = build.path("hosts");
-  const byTarget = build.forObject({
-    valueName: "host",
-    collection: build.path("local", hostsLocalName(context.circuit.name)),
-    key: buildTargetKey(runOn, base, build),
-    value: build.path("host"),
-    grouped: true,
-  });
   const origins = build.forTuple({ valueName: "host", collection: hosts, value: build.path("host", "name") });
   const targets = build.forObject({
     keyName: "target",
@@ -109,69 +113,29 @@ export function buildTargets(
     key: build.path("target"),
     value: build.call("merge", build.index(hosts, build.number(0)), build.object({ origins })),
   });
-  if (literalString(runOn) === undefined || !usesTargetLogin(handler, context.delegation)) return targets;
-  // The instance must outlive the circuit's last host, because that host's removal is a change on the target.
-  const item = {
-    key: build.parentheses(buildTargetKey(runOn, base, build)),
-    value: build.object({ origins: build.tuple([]) }),
-  };
-  return build.call("merge", { ...build.object({}), items: [item] }, targets);
-}
-
-/** Builds the `for_each` of a shared handler whose `run_on` is a list. */
-function buildListedTargets(
-  written: Expression,
-  base: ScopeBase,
-  { circuit, delegation, report }: StepCompileContext,
-): Expression {
-  const build = buildAt(written);
-  const list = resolveExpression(written, createForEachScope(base), report);
-  const [target, pairs] = [build.path("target"), build.path("pairs")];
-  const key = buildQualifiedKey(target, build);
-  const own = { target, other_targets: build.call("setsubtract", list, build.tuple([target])) };
-  const ofHost = build.forTuple({
-    valueName: "target",
-    collection: list,
-    value: build.object({ key, value: build.call("merge", build.path("host"), build.object(own)) }),
-  });
-  const hosts = build.path("local", hostsLocalName(circuit.name));
-  const byKey = build.forObject({
-    valueName: "pair",
-    collection: build.call(
-      "flatten",
-      build.forTuple({ valueName: "host", collection: hosts, value: ofHost }),
-    ),
-    key: build.path("pair", "key"),
-    value: build.path("pair", "value"),
-    grouped: true,
-  });
-  const origins = build.forTuple({ valueName: "host", collection: pairs, value: build.path("host", "name") });
-  const targets = build.forObject({
-    keyName: "key",
-    valueName: "pairs",
-    collection: byKey,
-    key: build.path("key"),
-    value: build.call("merge", build.index(pairs, build.number(0)), build.object({ origins })),
-  });
-  if (circuit.isCalled || dependsOnHost(written, base)) return targets;
-  // The instances must outlive the circuit's last host, because that host's removal is a change on the targets.
-  const lasting = build.forObject({
-    valueName: "target",
-    collection: list,
-    key,
-    value: build.object({ ...own, origins: build.tuple([]) }),
-    condition: build.call("contains", build.call("keys", delegation.reference(build)), target),
-  });
+  if (!outlivesHosts(handler, base, context)) return targets;
+  const lasting = list
+    ? buildLastingListedTargets(list, context.delegation.reference(build), build)
+    : buildLastingTarget(handler.runOn!, base, build);
   return build.call("merge", lasting, targets);
 }
 
-/** Converts `CIRCUIT/HOST` to `HOST@CIRCUIT`, because a slash in an instance key ends the host's name. */
-const buildQualifiedKey = (target: Expression, build: SyntaxNodeBuilder): Expression =>
-  build.call(
-    "join",
-    build.string("@"),
-    build.call("reverse", build.call("split", build.string("/"), target)),
-  );
+/** Checks whether a handler keeps its instances without the circuit's last host, whose removal is a change on the targets. */
+function outlivesHosts(
+  handler: HandlerDeclaration,
+  base: ScopeBase,
+  { circuit, delegation }: StepCompileContext,
+): boolean {
+  if (handler.targets !== undefined) return !circuit.isCalled && !dependsOnHost(handler.targets, base);
+  return literalString(handler.runOn!) !== undefined && usesTargetLogin(handler, delegation);
+}
+
+/** Builds a map with the instance that a handler with one target has while its circuit has no hosts. */
+function buildLastingTarget(runOn: Expression, base: ScopeBase, build: SyntaxNodeBuilder): Expression {
+  const key = build.parentheses(buildTargetKey(runOn, base, build));
+  const value = build.object({ origins: build.tuple([]) });
+  return { ...build.object({}), items: [{ key, value }] };
+}
 
 /**
  * Builds the instance key for the target of `host`, which is the target's name without its circuit. If the target depends

@@ -52,3 +52,65 @@ const withoutAddresses = (targets: Expression, scope: HostNameScope): Expression
     const names = deriveHostNames(node.args[0]!, scope);
     return names && { ...node, args: [names] };
   });
+
+/** Converts `CIRCUIT/HOST` to `HOST@CIRCUIT`, because a slash in an instance key ends the host's name. */
+export const buildQualifiedKey = (target: Expression, build: SyntaxNodeBuilder): Expression =>
+  build.call(
+    "join",
+    build.string("@"),
+    build.call("reverse", build.call("split", build.string("/"), target)),
+  );
+
+/** Builds the attributes that tell an instance of a shared handler its `target` and the rest of the list. */
+function buildTargetAttributes(
+  list: Expression,
+  build: SyntaxNodeBuilder,
+): Readonly<Record<string, Expression>> {
+  const target = build.path("target");
+  return { target, other_targets: build.call("setsubtract", list, build.tuple([target])) };
+}
+
+/**
+ * Builds a map from the instance keys of a shared handler to the hosts that delegate to each target.
+ *
+ * @param list the handler's targets, which may refer to `host`
+ */
+export function groupByListedTarget(
+  hosts: Expression,
+  list: Expression,
+  build: SyntaxNodeBuilder,
+): Expression {
+  const pair = build.object({
+    key: buildQualifiedKey(build.path("target"), build),
+    value: build.call("merge", build.path("host"), build.object(buildTargetAttributes(list, build))),
+  });
+  const pairsOfHost = build.forTuple({ valueName: "target", collection: list, value: pair });
+  const pairs = build.forTuple({ valueName: "host", collection: hosts, value: pairsOfHost });
+  return build.forObject({
+    valueName: "pair",
+    collection: build.call("flatten", pairs),
+    key: build.path("pair", "key"),
+    value: build.path("pair", "value"),
+    grouped: true,
+  });
+}
+
+/**
+ * Builds a map with the instances that a shared handler has while its circuit has no hosts.
+ *
+ * @param delegationHosts the map of the hosts that `run_on` can name
+ */
+export function buildLastingListedTargets(
+  list: Expression,
+  delegationHosts: Expression,
+  build: SyntaxNodeBuilder,
+): Expression {
+  const target = build.path("target");
+  return build.forObject({
+    valueName: "target",
+    collection: list,
+    key: buildQualifiedKey(target, build),
+    value: build.object({ ...buildTargetAttributes(list, build), origins: build.tuple([]) }),
+    condition: build.call("contains", build.call("keys", delegationHosts), target),
+  });
+}
