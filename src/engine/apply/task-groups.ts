@@ -45,15 +45,15 @@ export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
     listBatchStart(getCircuitFleet(work, circuit), batch),
   );
   const deposedGroups = buildDeposedGroups(work);
-  const retirements = (earlier: readonly Group[]) => buildRetirementGroups(work, earlier);
-  const secondRuns = buildSecondRunGroups(applyGroups, [...deposedGroups, ...retirements([])], work);
+  const retirementGroups = buildRetirementGroups(work, [...deleteGroups, ...applyGroups, ...deposedGroups]);
+  const secondRuns = buildSecondRunGroups(applyGroups, [...deposedGroups, ...retirementGroups], work);
   const lateGroups = [...deposedGroups, ...secondRuns];
   const inBatches = [...deleteGroups, ...applyGroups, ...lateGroups.filter((one) => one.isInBatch)];
   return [
     ...buildGateGroups(inBatches, work),
     ...withCircuitBarriers(inBatches, work),
     ...lateGroups.filter((one) => !one.isInBatch),
-    ...retirements([...deleteGroups, ...applyGroups, ...deposedGroups]),
+    ...retirementGroups,
   ];
 }
 
