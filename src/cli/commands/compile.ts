@@ -51,10 +51,7 @@ export async function runCompile({ terminal, options }: CommandContext<CompileOp
   // files are written.
   terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));
   if (hasErrors(configuration.diagnostics)) return 1;
-  const hostDiagnostics = [
-    ...validateCircuitHosts(configuration),
-    ...collectConfigurations(configuration).flatMap(findRetiringCircuits),
-  ];
+  const hostDiagnostics = [...validateCircuitHosts(configuration), ...findRetiringCircuits(configuration)];
   terminal.report(hostDiagnostics);
   if (hasErrors(hostDiagnostics)) return 1;
   terminal.report([

@@ -3,6 +3,7 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findUnmarkedDecryptionCalls } from "../emit/decryption-calls.ts";
 import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock } from "../model.ts";
+import { collectConfigurations } from "./collect-configurations.ts";
 
 /**
  * Returns warnings for the settings and blocks that do not work when plain OpenTofu or Terraform runs the compiled
@@ -21,9 +22,13 @@ export const findEmbeddedOnlyFeatures = ({
   ...findUnmarkedDecryptionCalls({ sources, original }),
 ];
 
-/** Returns an error for each circuit that an external engine would apply in another order than it declares. */
-export const findRetiringCircuits = ({ circuits }: Configuration): readonly Diagnostic[] =>
-  circuits
+/**
+ * Returns an error for each circuit that an external engine would apply in another order than it declares. It also checks
+ * the circuits of child modules.
+ */
+export const findRetiringCircuits = (root: Configuration): readonly Diagnostic[] =>
+  collectConfigurations(root)
+    .flatMap(({ circuits }) => circuits)
     .filter(({ retiresRemovedHosts }) => retiresRemovedHosts)
     .map(({ name, range }) =>
       errorDiagnostic(

@@ -4,7 +4,7 @@
  * Every command loads this file, so the rest of this folder is imported lazily. Importing it eagerly would increase the
  * start-up time of a plan by about 20%.
  */
-import { collectConfigurations, findRetiringCircuits } from "../../compiler/index.ts";
+import { findRetiringCircuits } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { embeddedEngine, loadStateLocation } from "../embedded/embedded-engine.ts";
@@ -68,7 +68,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       if (request.keepsGoing) return createFailedRun([keepGoingError]);
       if (request.selection.runOnceOn) return createFailedRun([runOnceOnError]);
       const { project, connections, selection, refresh } = request;
-      const retiring = collectConfigurations(project.configuration).flatMap(findRetiringCircuits);
+      const retiring = findRetiringCircuits(project.configuration);
       if (retiring.length > 0) return createFailedRun(retiring);
       const names = await skipUnreachableHosts(project, selection, connections, refresh);
       const { startExternalRun } = await import("./run/external-run.ts");
