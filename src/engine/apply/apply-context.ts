@@ -37,7 +37,7 @@ import type { FailureTracker } from "./failure-tracker.ts";
 import type { FreezeGate } from "./freeze-gate.ts";
 import type { HandlerInvalidation } from "./handler-invalidation.ts";
 import type { LateConflictCheck } from "./late-conflicts.ts";
-import type { ShardApply } from "./shard-apply.ts";
+import { getDeletionPhase, type ShardApply } from "./shard-apply.ts";
 
 export interface ApplyOptions {
   readonly loaded: LoadedConfiguration;
@@ -248,8 +248,7 @@ export function emitApplyStart(
 ) {
   const { subject, type, existing, marks, decision } = instance;
   const isDeletion = action === "delete" || decision.removesFirst;
-  const isLate = deposed !== undefined || decision.isRetired;
-  const phase = !isDeletion ? "apply" : isLate ? "destroy_deposed" : "destroy";
+  const phase = isDeletion ? getDeletionPhase(decision, deposed) : "apply";
   shard?.track(instance, phase, "started");
   const at = now();
   const id = action === "create" ? undefined : getEventId(type, existing?.object, existing?.marks ?? []);

@@ -1,5 +1,6 @@
 /** @module The interface through which the apply of one stage learns about earlier stages and other shards. */
 
+import type { Decision } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { Value } from "../../values/value.ts";
 import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
@@ -7,8 +8,16 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { CircuitMember } from "./failure-tracker.ts";
 
-/** A part of an instance's change: the deletion of its object, its create or update, or the deletion of a deposed object. */
+/** A part of an instance's change: the deletion of its object, its create or update, or the deletion of a deposed or retired object. */
 export type ChangePhase = "destroy" | "apply" | "destroy_deposed";
+
+/**
+ * Returns the phase of a deletion.
+ *
+ * @param deposed the deposed key, if the deleted object is not the instance's current one
+ */
+export const getDeletionPhase = ({ isRetired }: Decision, deposed: string | undefined): ChangePhase =>
+  deposed !== undefined || isRetired ? "destroy_deposed" : "destroy";
 
 /** Connects the tasks of one stage of one shard to the rest of a sharded run. */
 export interface ShardApply extends ShardBoundary {

@@ -3,6 +3,7 @@ import { providerSchema } from "../../core/index.ts";
 import { summarizeOutcome } from "../../engine/apply/apply-outcome-collector.ts";
 import { FailureTracker } from "../../engine/apply/failure-tracker.ts";
 import { withPendingHandlers } from "../../engine/apply/pending-handlers.ts";
+import { getDeletionPhase } from "../../engine/apply/shard-apply.ts";
 import type { ApplyOutcome } from "../../engine/apply-outcome.ts";
 import type { Project } from "../../engine/engine.ts";
 import { DiagnosticCollector } from "../../engine/evaluate/diagnostic-collector.ts";
@@ -72,8 +73,7 @@ function getLastStage(schedule: StageSchedule, change: PlannedChange): number {
     schedule.stageOf.get(getStageKey(schedule, instance, phase)) ??
     schedule.stageOf.get(getStageKey(schedule, instance, phase, 0));
   if (action !== "delete") return (createFirst ? find("destroy_deposed") : find("apply"))!;
-  const isLate = change.deposed !== undefined || change.decision.isRetired === true;
-  return ((isLate && find("destroy_deposed")) || find("destroy")) ?? 0;
+  return (find(getDeletionPhase(change.decision, change.deposed)) || find("destroy")) ?? 0;
 }
 
 /** Counts the hosts of one shard that count towards the `max_failures` of each rollout, in the order of the schedule. */
