@@ -26,8 +26,8 @@ it("compiles the WordPress example without the code that its calls do not use", 
     .join("");
   expect({ lines: countLines(compiled), tryCalls: countTryCalls(compiled) }).toMatchInlineSnapshot(`
     {
-      "lines": 3318,
-      "tryCalls": 35,
+      "lines": 3314,
+      "tryCalls": 34,
     }
   `);
 });
@@ -40,7 +40,7 @@ it("compiles the production example without the settings that its hosts do not h
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
       "rootLines": 725,
-      "tryCalls": 137,
+      "tryCalls": 118,
     }
   `);
   expect(root).not.toMatch(/bastion|conn3x_when/);

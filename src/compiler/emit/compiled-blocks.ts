@@ -162,7 +162,7 @@ function buildMemberBlocks(circuit: Circuit, configuration: Configuration): read
     };
     return type === "module"
       ? moduleBlock(withOrder(modules.get(name)!))
-      : resourceBlock(withOrder(byAddress.get(address)!));
+      : resourceBlock(withOrder(byAddress.get(address)!), configuration.locals);
   });
   if (barrier === undefined) return members;
   const build = buildAt(circuit.range);

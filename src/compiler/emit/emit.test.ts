@@ -132,3 +132,32 @@ describe("the settings that describe the run to the provider", () => {
     expect(listSettings(circuit("a").replace(/hosts = .*/, ""))).toBeUndefined();
   });
 });
+
+describe("a setting of a conditional step that interpolates a local value", () => {
+  const step = validStep("a", "when = var.enabled").replace('"/srv/a"', '"${local.root}/a"');
+  const declare = (value: string) => `locals {\n  root = ${value}\n}\n`;
+  function hasFallback(value: string, overrides: Readonly<Record<string, string>> = {}): boolean {
+    const compiled = compile({
+      "a.circuit.hcl": circuit("app", step),
+      "main.tf": `variable "enabled" {}\nvariable "name" {}\n${declare(value)}`,
+      ...overrides,
+    });
+    expect(compiled.diagnostics).toEqual([]);
+    return /path += try\(/.test(emitHcl(compiled).get("a.circuit.tf")!);
+  }
+
+  it.each(['"/srv"', '"/srv/${var.name}"'])("has no fallback if the value is the string %s", (value) => {
+    expect(hasFallback(value)).toBe(false);
+  });
+
+  it.each(["var.name", '"${var.name}"', "null"])(
+    "has a fallback if the value is %s, which may be null",
+    (value) => {
+      expect(hasFallback(value)).toBe(true);
+    },
+  );
+
+  it("has a fallback if an override file may make the value null", () => {
+    expect(hasFallback('"/srv"', { "override.tf": declare("var.name") })).toBe(true);
+  });
+});

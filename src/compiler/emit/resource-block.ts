@@ -3,6 +3,7 @@
 import type { Attribute, Block, BlockLabel, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type {
+  Configuration,
   ModuleCall,
   MovedBlock,
   NamedExpression,
@@ -16,13 +17,13 @@ import { foldSettings } from "./fold-settings.ts";
 import { addSettingFallbacks } from "./setting-fallbacks.ts";
 
 /** Builds a `resource` block, with `for_each` and `count` first and `depends_on` last. */
-export function resourceBlock(resource: Resource): Block {
+export function resourceBlock(resource: Resource, locals: Configuration["locals"]): Block {
   const { type, name, forEach, count, lifecycle, dependsOn, range } = resource;
   const build = buildAt(range);
   const items: (Attribute | Block)[] = [];
   if (forEach !== undefined) items.push(build.attribute("for_each", forEach));
   if (count !== undefined) items.push(build.attribute("count", count));
-  items.push(...addSettingFallbacks(resource).items);
+  items.push(...addSettingFallbacks(resource, locals).items);
   if (lifecycle !== undefined) items.push(build.block("lifecycle", lifecycle.items));
   return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
 }

@@ -9,8 +9,9 @@
  */
 
 import { type Expression, findAttribute, type HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { isKnownString } from "../hosts/literal-expressions.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
-import { isGuardedStep, type Resource } from "../model.ts";
+import { type Configuration, isGuardedStep, type Resource } from "../model.ts";
 import { expressionToJson } from "./json-expression.ts";
 
 /** The length up to which a value is repeated. It is measured in JSON, which does not depend on the source's syntax. */
@@ -30,15 +31,21 @@ const unguardedNames = [
   "execution",
 ];
 
-/** Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped. */
-export function addSettingFallbacks(resource: Resource): HclBody {
+/**
+ * Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped.
+ *
+ * @param locals the local values of the resource's module
+ */
+export function addSettingFallbacks(resource: Resource, locals: Configuration["locals"]): HclBody {
   const { body, origin } = resource;
   const condition = isGuardedStep(resource) ? findAttribute(body, "when")?.expression : undefined;
   if (condition === undefined) return body;
   const host = origin!.ownKeys ? "each.value.host" : "each.value";
   const strings = new Set(["each.key", "each.value.key", `${host}.name`, `${host}.address`]);
+  const isString = (node: Expression): boolean =>
+    strings.has(spell(node)) || /^path\.\w+$/.test(spell(node)) || isStringLocal(node, locals);
   const items = body.items.map((item) => {
-    if (item.kind === "block" || unguardedNames.includes(item.name) || !canFail(item.expression, strings))
+    if (item.kind === "block" || unguardedNames.includes(item.name) || !canFail(item.expression, isString))
       return item;
     const build = buildAt(item.expression);
     const test = condition.kind === "conditional" ? build.parentheses(condition) : condition;
@@ -58,10 +65,9 @@ export function addSettingFallbacks(resource: Resource): HclBody {
 /**
  * Checks whether the evaluation of an expression can fail. Most settings cannot, and are written as they are.
  *
- * @param strings the references that are known to be strings other than null
+ * @param isString recognises the references that are known to be strings other than null
  */
-function canFail(node: Expression, strings: ReadonlySet<string>): boolean {
-  const isString = (inner: Expression) => strings.has(spell(inner)) || /^path\.\w+$/.test(spell(inner));
+function canFail(node: Expression, isString: (reference: Expression) => boolean): boolean {
   switch (node.kind) {
     case "number":
     case "keyword":
@@ -71,14 +77,21 @@ function canFail(node: Expression, strings: ReadonlySet<string>): boolean {
         (part) => part.kind === "literal" || (part.kind === "interpolation" && isString(part.expression)),
       );
     case "tuple":
-      return node.items.some((item) => canFail(item, strings));
+      return node.items.some((item) => canFail(item, isString));
     case "object":
-      return node.items.some(({ key, value }) => key.kind !== "variable" || canFail(value, strings));
+      return node.items.some(({ key, value }) => key.kind !== "variable" || canFail(value, isString));
     case "call":
-      return node.name !== "try" || node.expandFinal || node.args.every((one) => canFail(one, strings));
+      return node.name !== "try" || node.expandFinal || node.args.every((one) => canFail(one, isString));
     default:
       return !isString(node) && !/^(?:(?:var|local)\.[\w-]+|each\.value\.value)$/.test(spell(node));
   }
+}
+
+/** Checks whether an expression refers to a local value that is a string template, and so is never null. */
+function isStringLocal(node: Expression, locals: Configuration["locals"]): boolean {
+  if (node.kind !== "attributeAccess" || spell(node.object) !== "local") return false;
+  const local = locals.get(node.name);
+  return local !== undefined && isKnownString(local.expression);
 }
 
 /** Returns a reference such as `var.port` as a string. Any other expression yields a string that is not a reference. */

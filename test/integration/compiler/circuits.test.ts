@@ -113,7 +113,7 @@ function inJson({ resources, locals, variables, outputs }: Configuration): reado
   const named = [...locals.values(), ...outputs.values()];
   const defaults = [...variables.values()].flatMap((one) => (one.default === undefined ? [] : [one.default]));
   return [
-    ...resources.map((resource) => JSON.stringify(blockToJson(resourceBlock(resource)))),
+    ...resources.map((resource) => JSON.stringify(blockToJson(resourceBlock(resource, locals)))),
     ...named.map(({ name, expression }) =>
       JSON.stringify([name, expressionToJson(foldSettings(expression))]),
     ),
