@@ -176,7 +176,7 @@ circuit "shop" {
   }
 }
 
-# Prometheus has no ready-made circuit. Most software needs only these parts.
+# Most software needs only these parts. For a complete Prometheus with alerts, use conn3x//prometheus instead.
 circuit "monitoring" {
   hosts      = { lb = local.hosts.lb }
   depends_on = [circuit.baseline, circuit.balancer]

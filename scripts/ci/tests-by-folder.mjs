@@ -31,6 +31,7 @@ export const testsByFolder = {
   "circuits/mail_relay": ["integration/cli/circuits", "e2e/circuits/mail-relay"],
   "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],
   "circuits/postgresql_switchover": ["integration/cli/circuits", "e2e/circuits/replication"],
+  "circuits/prometheus": ["integration/cli/circuits", "e2e/circuits/prometheus"],
   "circuits/release": [
     "integration/cli/circuits",
     "e2e/circuits/backup-and-release",

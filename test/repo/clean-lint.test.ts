@@ -31,7 +31,7 @@ function lintCall(name: string, call: string) {
     join(directory, "main.circuit.hcl"),
     `variable "unknown" {}
     variable "secret" {
-      default   = "long-enough-for-every-module"
+      default   = "https://valid-in-every-module.example.org"
       sensitive = true
       ephemeral = true
     }
@@ -48,6 +48,7 @@ test.each(modules)("the example in the README of conn3x//%s is clean", async (na
   const call = /^( *)module ".*?^\1\}$/ms
     .exec(readme)![0]
     .replace(/var\.\w*(?:password|passphrase|key|url)\b/g, "var.secret")
+    .replace(/circuit\.\w+\.hosts/g, "circuit.site.hosts")
     .replace(
       /var\.(?!secret)\w+|(?:module|step|host\.vars)\.[\w.]+|file\("[^"]*"\)|"[^"]*\.tar\.gz"/g,
       "var.unknown",

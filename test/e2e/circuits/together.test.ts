@@ -18,7 +18,17 @@ test("every ready-made circuit has a scenario", () => {
   // The postgresql_switchover module needs two servers, and replication.test.ts runs it.
   const others = ["README.md", "logrotate", "patch", "postgresql_switchover", "release", "worker"];
   // These modules need a second machine or packages from the second repository, and have their own test files.
-  others.push("acme", "apache", "docker", "fail2ban", "mail_relay", "mariadb", "php_fpm", "wireguard");
+  others.push(
+    "acme",
+    "apache",
+    "docker",
+    "fail2ban",
+    "mail_relay",
+    "mariadb",
+    "php_fpm",
+    "prometheus",
+    "wireguard",
+  );
   const circuits = readdirSync(join(repositoryRoot, "circuits")).filter((name) => !others.includes(name));
   expect(Object.keys(scenarios).sort()).toEqual(circuits.sort());
 });

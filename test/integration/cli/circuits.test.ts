@@ -213,6 +213,8 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["php_fpm", 'pools = { a = { settings = { "ping.response" = "a;b" } } }', "setting after a semicolon"],
     ["postgresql", 'major_version = 15\npasswords = { a = "HUSH" }', "defined in roles"],
     ["postgresql_switchover", 'primary = ""', "must be the name of a host"],
+    ["prometheus", 'targets = {}\nwebhook_url = "HUSH"', "must start with http"],
+    ["prometheus", "targets = {}", "Nobody would receive the alerts"],
     ["redis", 'password = "HUSH"', "at least 16 characters"],
     [
       "release",

@@ -20,6 +20,7 @@ const addressArguments: Readonly<Record<string, string>> = {
   node_exporter: "listen = local.web1",
   postgresql:
     'listen = [local.web1]\naccess = [{ database = "shop", role = "shop", from = "${local.web2}/32" }]',
+  prometheus: "targets = { web1 = local.web1, web2 = local.web2 }",
   redis: "listen = [local.web1]",
   release: 'service = "cron"\nhealth_check = { http = "http://${local.web1}/" }',
   wireguard: 'addresses = { web1 = "10.8.0.1/24", web2 = "10.8.0.2/24" }\nendpoints = { web2 = local.web2 }',

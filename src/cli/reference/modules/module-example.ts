@@ -33,6 +33,8 @@ const exampleArguments: Readonly<Record<string, string>> = {
     passwords = { shop = var.password }
     databases = { shop = { owner = "shop" } }`,
   postgresql_switchover: 'primary = "web1"',
+  prometheus:
+    'targets = { web1 = "192.0.2.5" }\nemail = { to = ["admin@example.org"], from = "alerts@example.org" }',
   redis: 'password = var.password\nmax_memory = "64mb"',
   release: `path = "/srv/shop"
     release = "1.0.0"
