@@ -24,7 +24,7 @@ import type { DecodedStep } from "../apply/decoded-step.ts";
 import type { StartedStep } from "../apply/started-step.ts";
 import { setsPermissions } from "../later-edits/edit-step.ts";
 import { getEditKey } from "../later-edits/get-deliveries.ts";
-import { countsAsExisting } from "../read/step-facts.ts";
+import { countsAsExisting, isReplica } from "../read/step-facts.ts";
 import { listRemovalMarkers } from "../restore/index.ts";
 import { createdObject, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -54,7 +54,8 @@ export function listCreatedKeys(work: StartedStep): readonly Key[] {
   const mayInherit = isNew && exists && facts !== undefined && countsAsExisting(kind, found, desired, true);
   const inherits =
     mayInherit && (includesKey(recorded, ownObject) || inheritsObject(work, work.listClaims(facts, true)));
-  const isOwn = isNew ? !exists || inherits || continuesOwnObject(work) : createdObject(data);
+  const isCopied = facts !== undefined && isReplica(kind, facts, desired);
+  const isOwn = isNew ? !exists || inherits || isCopied || continuesOwnObject(work) : createdObject(data);
   const claims = work.listClaims(facts, isOwn);
   const directories = data.created.filter(isDirectoryKey);
   const others = subtractKeys(data.created, [ownObject, ...directories]);

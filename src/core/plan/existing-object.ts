@@ -14,7 +14,7 @@ import {
   preserveIgnoredSettings,
   withoutUnknowns,
 } from "../adoption/ignored-settings.ts";
-import { getExistence } from "../read/step-facts.ts";
+import { getExistence, isPresent } from "../read/step-facts.ts";
 import type { PlanCheckResult } from "./plan-check-result.ts";
 
 const hashNames = (names: readonly string[]): string =>
@@ -39,7 +39,7 @@ export function describeExistingObject(
   const existence = getExistence(kind, found.facts, object);
   const hashDisplaced = () =>
     kind.occupies.displaces && hashNames(kind.occupies.displaces(toReadRequest(kind, object, found.facts)));
-  if (existence !== true) {
+  if (!isPresent(existence)) {
     // A new object can displace entries too, such as those in the directory of a tree that has none of its files yet.
     const removing = isWhollyKnown(config) && hashDisplaced();
     return { existedBefore: existence === "empty", ...(removing && { removing }) };

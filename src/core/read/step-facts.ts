@@ -17,6 +17,9 @@ export const getExistence = (
   wasCreated = false,
 ): Existence => kind.read.exists?.({ ...toReadRequest(kind, object, facts), wasCreated }) ?? true;
 
+/** Checks whether the host has the object itself, and not only a place or a record for it. */
+export const isPresent = (existence: Existence): boolean => existence === true || existence === "replica";
+
 /** Checks whether the facts describe the object of an instance, which therefore stays in the state. */
 export function belongsToInstance(
   kind: StepKind,
@@ -25,12 +28,16 @@ export function belongsToInstance(
   wasCreated = false,
 ): boolean {
   const existence = getExistence(kind, facts, object, wasCreated);
-  return existence === true || existence === "empty";
+  return isPresent(existence) || existence === "empty";
 }
+
+/** Checks whether the host copies the object from another host. */
+export const isReplica = (kind: StepKind, facts: unknown, object: PlainObject): boolean =>
+  getExistence(kind, facts, object) === "replica";
 
 /** Checks whether a read has found an object that can be adopted or imported. */
 export const isOnHost = (kind: StepKind, found: ReadResult<unknown>, object: PlainObject): boolean =>
-  found.state === "present" && getExistence(kind, found.facts, object) === true;
+  found.state === "present" && isPresent(getExistence(kind, found.facts, object));
 
 /** Returns the exact values that settings resolve to on the host, such as the full version of a package. */
 export const exactNames = (

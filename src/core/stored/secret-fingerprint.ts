@@ -41,9 +41,3 @@ export function readFingerprint(
   const [value] = secret.candidates;
   return value === undefined ? undefined : computeFingerprint(kind.schema.attributes[name]!, value);
 }
-
-/** Checks whether the host copies the value of a write-only setting from another host. */
-export function isReplicated(kind: StepKind, object: PlainObject, facts: unknown, name: string): boolean {
-  const secret = kind.read.secret?.({ settings: withDefaults(kind, object), facts, setting: name });
-  return secret !== undefined && "isReplicated" in secret;
-}

@@ -22,9 +22,10 @@ import { ignoreSecretChangesName } from "../../values/schema/credential-settings
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import type { PlanRequest } from "../provider.ts";
+import { isReplica } from "../read/step-facts.ts";
 import { withConfiguredValues } from "../terraform-value-conversion.ts";
 import type { PrivateData } from "./private-data.ts";
-import { computeFingerprint, isReplicated, readFingerprint } from "./secret-fingerprint.ts";
+import { computeFingerprint, readFingerprint } from "./secret-fingerprint.ts";
 import type { SecretHasher } from "./secret-hash.ts";
 
 /** The hashes of write-only values, keyed by setting name. */
@@ -237,7 +238,7 @@ export async function withIntactFlags(
     if (kind.schema.attributes[intact]?.observed !== true) continue;
     const found = readFingerprint(kind, object, facts, name);
     reported[intact] =
-      found === undefined ? isReplicated(kind, object, facts, name) : await hashes.matches(stored, found);
+      found === undefined ? isReplica(kind, facts, object) : await hashes.matches(stored, found);
   }
   return Object.keys(reported).length === 0 ? object : { ...object, ...reported };
 }

@@ -45,13 +45,15 @@ export interface ExistsRequest<S, F> extends ObjectRequest<S> {
 }
 
 /**
- * Whether an object exists. There are two cases between true and false:
+ * Whether an object exists. There are three cases between true and false:
  *
  * - `empty`: the host has nothing to adopt or import, but the instance stays in the state, and `values` reports any
  *   difference as drift. An example is a package that is not installed.
  * - `remains`: the object is missing, but has left records on the host. If its step is removed, `delete` is still called.
+ * - `replica`: the host copies the object from another one, where its secrets are checked for drift. A new step counts as
+ *   its creator, because it created the original, so that a removal still ends access after the hosts have swapped roles.
  */
-export type Existence = boolean | "empty" | "remains";
+export type Existence = boolean | "empty" | "remains" | "replica";
 
 /** The input of {@link ReadHooks.onFailure}. */
 export interface ReadFailureRequest<S> extends ObjectRequest<S> {
@@ -98,8 +100,6 @@ export type HostSecret =
        * a derived value, such as a salted hash, it is any string that changes with that value.
        */
       readonly fingerprint: string | undefined;
-      /** Set if the host copies the value from another one, where it is checked for drift instead. */
-      readonly isReplicated?: true;
     }
   | {
       /** The values that the step may have written, starting with the one that is in effect. A secret form requires them. */

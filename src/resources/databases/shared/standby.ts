@@ -34,11 +34,9 @@ export function definePostgresqlStep<
     description: `${definition.description} On a standby, the step changes nothing and reports no drift, so one circuit can cover a primary and its standbys.`,
     read: {
       ...read,
-      exists: unlessStandby(exists!, (request) => !request.isImport || exists!(request)),
+      exists: unlessStandby(exists!, (request) => (request.isImport ? exists!(request) : "replica")),
       values: unlessStandby(values, (request) => preferSettings(values(request), request.settings)),
-      ...(secret && {
-        secret: unlessStandby(secret, () => ({ fingerprint: undefined, isReplicated: true as const })),
-      }),
+      ...(secret && { secret: unlessStandby(secret, () => ({ fingerprint: undefined })) }),
       ...(warnings && { warnings: unlessStandby(warnings, none) }),
     },
     ...(preconditions && { preconditions: unlessStandby(preconditions, none) }),
