@@ -259,6 +259,18 @@ circuit "postgresql" {
     }
   }
 
+  # Clients already list a rebuilt host. Its empty cluster would reject their logins, and they would not try the next server.
+  # A new host is cloned further down, once the primary admits it.
+  step "rebuilt" {
+    description = "clones a rebuilt host before it accepts connections"
+
+    when = local.replicates
+    command {
+      argv   = [local.replication_tool, "clone", local.primary]
+      unless = "${local.is_in_use} || ! ${local.replication_tool} can-clone ${local.primary}"
+    }
+  }
+
   # This unit starts all clusters at boot. It is active even if they are stopped, so the next step manages the
   # cluster's own unit.
   step "at_boot" {
@@ -458,7 +470,7 @@ circuit "postgresql" {
     when = local.replicates
     custom {
       name   = "copy of the primary in ${local.data_directory}"
-      read   = "[ -e ${local.data_directory} ] && [ ! -e ${local.new_marker} ]"
+      read   = local.is_in_use
       create = "${local.replication_tool} clone ${local.primary}"
     }
   }

@@ -14,6 +14,8 @@ locals {
   new_marker       = "/var/lib/postgresql-replication/${var.major_version}.new"
   confirmed_marker = "/run/postgresql-replication/${var.major_version}.confirmed"
 
+  is_in_use = "[ -e ${local.data_directory} ] && [ ! -e ${local.new_marker} ]"
+
   peer_login = "port=${var.port} user=replicator passfile=${local.password_file} sslmode=require connect_timeout=2"
 
   # Without replication slots, a dead standby cannot retain more WAL than a living one. A copy uses a temporary slot.

@@ -28,6 +28,8 @@ locals {
       [ "$4" = off ] || peer_role=standby
     }
 
+    answers_as_primary() { read_peer "$1" && [ "$peer_role" = primary ]; }
+
     # Sets successor to a peer on a later timeline, and silent to the peers that do not answer.
     find_successor() {
       successor= silent=
@@ -43,7 +45,7 @@ locals {
 
     # A complete copy gets another name, so that an interrupted run can tell it from an unfinished one.
     copy_from() {
-      read_peer "$1" && [ "$peer_role" = primary ] ||
+      answers_as_primary "$1" ||
         fail "$1 does not answer as a primary. Apply it first, and check that it listens on its address and that its firewall admits $self."
       [ ! -e "$data.copy" ] || return 0
       pg rm -rf "$data.partial" &&
@@ -151,7 +153,7 @@ locals {
     # A server whose history has diverged, or that has fallen too far behind, gets a new copy.
     rejoin() {
       read_own
-      read_peer "$target" && [ "$peer_role" = primary ] || fail "$target is not a primary. Run the procedure again, for $target or for the old primary."
+      answers_as_primary "$target" || fail "$target is not a primary. Run the procedure again, for $target or for the old primary."
       [ "$role" != none ] || return 0
       [ "$peer_system" = "$system" ] || fail "$self holds another cluster than $target."
       if [ "$role" = standby ]; then
@@ -178,6 +180,7 @@ locals {
 
     case $action in
       status) describe ;;
+      can-clone) answers_as_primary "$target" ;;
       prepare | confirm | guard | clone | demote | promote | rejoin | metrics) "$action" ;;
       *) fail "usage: postgresql-replication status" ;;
     esac

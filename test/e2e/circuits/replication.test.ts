@@ -16,14 +16,14 @@ describeLab("replication", { timeout: 1_200_000 }, () => {
   test("clones, switches over, fails over and rejoins", async () => {
     const [web1, web2] = lab.hosts;
     const project = await createServerProject(lab.lab, lab.hosts);
-    const configure = (primary: string, password = "one", note = "1") =>
+    const configure = (primary: string, password = "one", note = "1", roles = "shop = {}, report = {}") =>
       project.configure(`module "postgresql" {
         source               = "conn3x//postgresql"
         major_version        = 15
         listen               = ["*"]
         replication          = { primary = "${primary}" }
         replication_password = "HUSH ${password}"
-        roles                = { shop = {} }
+        roles                = { ${roles} }
         passwords            = { shop = "HUSH shop ${password}" }
         databases            = { shop = { owner = "shop" } }
       }
@@ -80,6 +80,11 @@ describeLab("replication", { timeout: 1_200_000 }, () => {
     expect(await project.apply()).not.toContain("Warning");
     await project.expectSettled();
 
+    // The new primary has only received this role from the old one.
+    configure("web2", "two", "2", "shop = {}");
+    expect(await project.apply()).not.toContain("Warning");
+    expect(await sql(web2, "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'report'")).toBe("f\n");
+
     await web2.stop();
     expect(await switchOver(1, "web1", "-limit=web1")).toMatch(
       /loses the transactions that web2 may have committed after 20/,
@@ -111,6 +116,10 @@ describeLab("replication", { timeout: 1_200_000 }, () => {
     await project.apply();
     await project.expectSettled();
     await expectRows(web1, "1 2 3");
+    // Its empty cluster has never been open to the clients.
+    const log = await web1.must("cat /var/log/postgresql/postgresql-15-main.log");
+    expect(log).toMatch(/"0\.0\.0\.0".*ready to accept read-only connections/s);
+    expect(log).not.toMatch(/"0\.0\.0\.0".*ready to accept connections/s);
   });
 
   test("leaves servers without replication independent of each other", async () => {
