@@ -27,6 +27,7 @@ export const testsByFolder = {
   ],
   "circuits/docker": ["integration/cli/circuits", "e2e/circuits/docker"],
   "circuits/fail2ban": ["integration/cli/circuits", "e2e/circuits/fail2ban", "e2e/unstable/openssh"],
+  "circuits/keepalived": ["integration/cli/circuits", "e2e/circuits/keepalived"],
   "circuits/logrotate": ["integration/cli/circuits", "e2e/circuits/logrotate"],
   "circuits/mail_relay": ["integration/cli/circuits", "e2e/circuits/mail-relay"],
   "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],

@@ -23,6 +23,7 @@ test("every ready-made circuit has a scenario", () => {
     "apache",
     "docker",
     "fail2ban",
+    "keepalived",
     "mail_relay",
     "mariadb",
     "php_fpm",

@@ -196,6 +196,7 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["fail2ban", 'jails = { sshd = { ignoreip = "" } }', "could then ban the controller"],
     ["firewall", "ssh_from = []", "ssh_from list must contain"],
     ["haproxy", 'services = { a = { port = 80, servers = { b = "b" } } }', "ADDRESS:PORT"],
+    ["keepalived", 'address = "192.0.2.10/24"', "without a prefix length"],
     ["kernel", 'arguments = ["$(reboot)"]', "NAME=VALUE"],
     ["logrotate", 'logs = { a = { paths = ["a.log"] } }', "Each path must be absolute"],
     ["mail_relay", 'relay = "a"\npassword = "HUSH"', "both user and password"],

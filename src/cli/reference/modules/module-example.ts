@@ -14,6 +14,7 @@ const exampleArguments: Readonly<Record<string, string>> = {
   firewall: 'allow = {\nweb = { ports = [80, 443], from = ["anywhere"] }\n}',
   haproxy:
     'services = {\nshop = { port = 80, servers = { app1 = "198.51.100.5:80", app2 = "198.51.100.6:80" } }\n}',
+  keepalived: 'address = "192.0.2.10"\nservices = ["haproxy"]',
   kernel: 'sysctl = { "net.core.somaxconn" = 8192 }',
   logrotate: 'logs = {\nshop = { paths = ["/var/log/shop/*.log"], frequency = "daily", count = 14 }\n}',
   mail_relay: 'relay = "smtp.example.org"\nuser = "servers"\npassword = var.password',
