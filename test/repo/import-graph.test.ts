@@ -8,7 +8,7 @@ import { describe, expect, test } from "vitest";
 const root = join(import.meta.dirname, "../..");
 
 /**
- * The layers from the bottom up, each with the layers that it may import. A name is a folder in `src`, except for `provider`.
+ * The layers from the bottom up, each with the layers that it may import. A name is a path in `src`, except for `provider`.
  * A file belongs to the longest name that is a prefix of its path, so `engine` does not include `engine/external`.
  */
 const layers = parseTable({
@@ -20,6 +20,7 @@ const layers = parseTable({
   "platform/v8": "platform/files",
   "platform/process": "values diagnostics platform/files",
   "platform/http": "",
+  "platform/certificates.ts": "",
   "platform/grpc": "diagnostics platform/files",
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
@@ -42,8 +43,8 @@ const layers = parseTable({
   compiler:
     "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory host/rollout revision resources",
   core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
-    resources platform/process secrets/vault host/inventory host/ansible`,
-  survey: "model values lang/regexp host/shell host/ssh resources core",
+    resources platform/process secrets/vault host/inventory host/ansible platform/certificates.ts`,
+  survey: "model values lang/regexp host/shell host/ssh resources core platform/certificates.ts",
   "survey/report": "values diagnostics platform/files survey",
   "survey/list": "values host/ssh core survey",
   plugins: `model values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
