@@ -4,10 +4,11 @@ import { posix } from "node:path";
 import type { PathMetadata, SurveyedFile } from "../survey/index.ts";
 import { formatMode } from "../values/file-mode.ts";
 import type { SecretLocator, SecretRange } from "../values/secrets/locate-secrets.ts";
+import { UniqueNames } from "../values/unique-names.ts";
 import { parseUnitPath } from "./assign-service.ts";
 import type { CapturedStep, Omission, Secret } from "./capture.ts";
 import { deriveLineEdits, getLineKey } from "./derive-line-edits.ts";
-import { describePath, toIdentifier, UniqueNames } from "./names.ts";
+import { describePath, toIdentifier } from "./names.ts";
 
 /** A step for a file. Its ID and name default to those of the path. */
 export type FileStep = Pick<CapturedStep, "kind" | "settings"> &

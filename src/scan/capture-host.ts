@@ -13,12 +13,13 @@ import {
 import { formatMode } from "../values/file-mode.ts";
 import type { SecretLocator } from "../values/secrets/locate-secrets.ts";
 import { compareText } from "../values/set-order.ts";
+import { UniqueNames } from "../values/unique-names.ts";
 import { ServiceIndex } from "./assign-service.ts";
 import { type Capture, type CapturedStep, isLiteral, type Omission, type Result } from "./capture.ts";
 import { captureFile, isCloudInitRule, unreadReason } from "./capture-file.ts";
 import { captureFirewall } from "./capture-firewall.ts";
 import { captureAlternative, capturePackages } from "./capture-packages.ts";
-import { describePath, toIdentifier, UniqueNames } from "./names.ts";
+import { describePath, toIdentifier } from "./names.ts";
 
 /** Returns the steps that reproduce a host, and the objects that they leave out. */
 export function captureHost(host: string, survey: Survey, locator: SecretLocator): Capture {

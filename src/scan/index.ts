@@ -9,7 +9,6 @@ import { type Layout, MergedHosts } from "./merge-hosts.ts";
 import { getHostVariablesLocal, getSecretsLocal, type Logins, printCircuits } from "./print-circuit.ts";
 import { splitByPurpose } from "./split-by-purpose.ts";
 
-export { UniqueNames } from "./names.ts";
 export { type Logins, printLogins } from "./print-circuit.ts";
 
 /** The names and logins of the circuit to write. Paths are relative to the configuration's directory. */

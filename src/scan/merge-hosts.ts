@@ -5,6 +5,7 @@
 import { posix } from "node:path";
 import { reservedVariableNames } from "../compiler/index.ts";
 import { quote } from "../lang/hcl/print/quote.ts";
+import { UniqueNames } from "../values/unique-names.ts";
 import {
   type CapturedStep,
   compareSteps,
@@ -16,7 +17,7 @@ import {
   type Section,
   type Setting,
 } from "./capture.ts";
-import { toFileName, toIdentifier, UniqueNames } from "./names.ts";
+import { toFileName, toIdentifier } from "./names.ts";
 import type { CapturedCircuit } from "./split-by-purpose.ts";
 
 /** The places and names that the output may use. */

@@ -2,8 +2,10 @@
  * @module Divides the steps of hosts with different purposes into a shared circuit and one circuit for each purpose. The
  * shared circuit runs first, so it gets only the steps that do not depend on a single purpose.
  */
+
+import { UniqueNames } from "../values/unique-names.ts";
 import { type Capture, type CapturedStep, compareSteps, getMergeKey } from "./capture.ts";
-import { toIdentifier, UniqueNames } from "./names.ts";
+import { toIdentifier } from "./names.ts";
 
 /** The hosts of a circuit, each with the steps that it has there. */
 export interface CapturedCircuit {

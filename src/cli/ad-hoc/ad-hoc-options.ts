@@ -14,16 +14,12 @@ import {
   parallelism,
   variableOptions,
 } from "../command-line/shared-options.ts";
+import { hostSourceOptions } from "./host-source-options.ts";
 
 /** The options that select the hosts, control the login and choose the output format. */
 export const adHocOptions = [
   ...variableOptions,
-  {
-    kind: "list",
-    name: "circuit",
-    value: "NAME",
-    description: "Select only the hosts of this circuit. Can be repeated",
-  },
+  ...hostSourceOptions,
   limit,
   parallelism("hosts"),
   askBecomePass,

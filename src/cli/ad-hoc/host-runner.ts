@@ -13,14 +13,14 @@ import {
 import { mapConcurrently } from "../../values/map-concurrently.ts";
 import type { CommandContext } from "../command.ts";
 import type { HostConnectionOption } from "../command-line/shared-options.ts";
-import {
-  type ConfigurationWithVariables,
-  readConfigurationWithOptionalSecrets,
-} from "../configuration/configuration.ts";
+import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { listenForInterrupts } from "../terminal/interrupts.ts";
 import type { AdHocOption } from "./ad-hoc-options.ts";
+import { readBecomeOption, withBecome } from "./become-option.ts";
+import { describeWithoutSource, readHostSelection, readHostSource } from "./host-source.ts";
+import { hasCommandLineHosts } from "./host-source-options.ts";
 
 /** The reason why a task did not finish on a host. */
 export type HostFailure =
@@ -58,25 +58,38 @@ export interface HostRunResult<T> {
   readonly failed: boolean;
 }
 
-/**
- * Loads the configuration, selects the hosts and calls `callback`. The connections are closed afterwards.
- * @param needsLogins whether `callback` connects to the hosts, so that their login secrets are required
- */
+/** The requirements of a command. */
+interface HostRequirements {
+  /** Whether the command connects to the hosts, so that their login secrets are required. Defaults to true. */
+  readonly needsLogins?: boolean;
+  /** Whether the hosts of `-host` and `-inventory` use sudo by default. Configured hosts keep their own settings. */
+  readonly needsRoot?: boolean;
+}
+
+/** Selects the hosts from the configuration or the command line, and calls `callback`. The connections are closed afterwards. */
 export async function withHostRunner<T>(
   context: CommandContext<AdHocOption>,
   callback: (runner: HostRunner) => Promise<T>,
-  needsLogins = true,
+  { needsLogins = true, needsRoot = false }: HostRequirements = {},
 ): Promise<HostRunResult<T>> {
   const { options } = context;
-  const selection = { circuits: options.list("circuit"), limits: options.list("limit"), needsLogins };
-  const read = await readConfigurationWithOptionalSecrets(options);
+  const selection = { ...readHostSelection(options), limits: options.list("limit"), needsLogins };
+  const read = await readHostSource(options);
+  const becomesByDefault = needsRoot && hasCommandLineHosts(options);
+  const become = readBecomeOption(context) ?? (becomesByDefault || undefined);
   const parallelism = Number(options.value("parallelism") ?? 64);
-  return withSelectedHosts(context, { read, selection, parallelism, isJson: options.flag("json") }, callback);
+  return withSelectedHosts(
+    context,
+    { read, selection, become, parallelism, isJson: options.flag("json") },
+    callback,
+  );
 }
 
 interface HostRequest {
   readonly read: ConfigurationWithVariables;
   readonly selection: Parameters<typeof selectHosts>[1];
+  /** Overrides the `become` setting of all hosts. */
+  readonly become?: boolean | undefined;
   readonly parallelism: number;
   /** Whether diagnostics are only collected, instead of being printed. */
   readonly isJson: boolean;
@@ -91,7 +104,8 @@ export async function withSelectedHosts<T>(
   const { terminal } = context;
   const { parallelism, isJson } = request;
   const diagnostics: Diagnostic[] = [];
-  const report = (found: readonly Diagnostic[]): void => {
+  const report = (reported: readonly Diagnostic[]): void => {
+    const found = reported.map(describeWithoutSource);
     diagnostics.push(...found);
     if (!isJson) terminal.report(found);
   };
@@ -126,7 +140,7 @@ export async function withSelectedHosts<T>(
 
 async function openHosts(
   context: CommandContext<HostConnectionOption>,
-  { read: { configuration, variables, diagnostics }, selection }: HostRequest,
+  { read: { configuration, variables, diagnostics }, selection, become }: HostRequest,
   report: HostRunner["report"],
 ) {
   const opened = await preparePoolOptions(context, { configuration, variables }, report);
@@ -141,7 +155,8 @@ async function openHosts(
   const selected = await selectHosts({ configuration, provider, variables }, selection);
   report([...diagnostics, ...selected.diagnostics]);
   if (selected.hosts.length === 0) return undefined;
-  return { ...selected, project: { configuration, variables, statePath: undefined }, sessions };
+  const hosts = await Promise.all(selected.hosts.map((target) => withBecome(target, become)));
+  return { ...selected, hosts, project: { configuration, variables, statePath: undefined }, sessions };
 }
 
 async function runTask(

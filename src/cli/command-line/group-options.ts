@@ -3,8 +3,10 @@ import { filterVisibleOptions, type OptionSpec } from "./option.ts";
 
 /** The names of the shared options under each heading, with the usual ones first. */
 const sections = Object.entries({
-  Options: "auto-approve var var-file limit step ask-become-pass",
+  Options: "auto-approve var var-file limit step become ask-become-pass",
   "Selection options": "tags skip-tags circuit target exclude with-earlier",
+  "Options for hosts without a configuration":
+    "host inventory vault-password-file user private-key known-hosts",
   "Planning options": "replace adopt destroy refresh-only refresh keep-going run-once-on",
   "Output options": "expand json format out plan-json diff show-replace-steps compact-warnings v log",
   "Analyzer options": "analyzer findings allow-analyzer-overrides",

@@ -1,13 +1,11 @@
 /** @module Implements `conn3x access`, which lists the routes to root on the hosts, or searches them for a key. */
-import { createProvider } from "../../core/index.ts";
-import { createStoredStepLookup } from "../../engine/index.ts";
 import { surveyAccess } from "../../survey/index.ts";
 import type { AdHocOption } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, withHostRunner } from "../ad-hoc/host-runner.ts";
 import { type keyOption, parseFingerprints } from "../ad-hoc/key-option.ts";
+import { readStoredSteps } from "../ad-hoc/read-stored-steps.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
-import { createStateRequest } from "../engine-requests.ts";
 import { nameHostFolders } from "../fetch/local-names.ts";
 import { AccessReport, accessJson, accessText } from "../render/access.ts";
 
@@ -18,8 +16,10 @@ export async function runAccess(context: AccessContext): Promise<ExitCode> {
   const { terminal, options } = context;
   const fingerprints = options.list("key").flatMap(parseFingerprints);
   const isSearch = fingerprints.length > 0;
-  const { value, diagnostics } = await withHostRunner(context, (runner) =>
-    surveyHosts(context, runner, fingerprints),
+  const { value, diagnostics } = await withHostRunner(
+    context,
+    (runner) => surveyHosts(context, runner, fingerprints),
+    { needsRoot: true },
   );
   const summary = (value?.report ?? new AccessReport([])).summarize();
   if (options.flag("json")) terminal.json(`${accessJson(summary, diagnostics)}\n`);
@@ -32,13 +32,9 @@ export async function runAccess(context: AccessContext): Promise<ExitCode> {
 
 /** Returns undefined if the state cannot be read. */
 async function surveyHosts(context: AccessContext, runner: HostRunner, fingerprints: readonly string[]) {
-  const { project, sessions, hosts, signal } = runner;
-  const { file, problem } = await context.engine.readState({
-    ...createStateRequest(context),
-    loadConfiguration: async () => project.configuration,
-  });
-  if (file === undefined) return void runner.report([problem]);
-  const findSteps = createStoredStepLookup(file, createProvider({ sessions }), runner.report);
+  const { hosts, signal } = runner;
+  const findSteps = await readStoredSteps(context, runner);
+  if (findSteps === undefined) return undefined;
   const names = nameHostFolders(hosts);
   const report = new AccessReport([...names.values()]);
   const failed = new Set<string | undefined>();

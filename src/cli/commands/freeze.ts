@@ -51,37 +51,41 @@ async function changeFreezes(
   change: (session: Session, current: Freeze | undefined, user: string) => Promise<Freeze | undefined>,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
-  if (options.list("limit").length + options.list("circuit").length === 0)
+  if (options.list("limit").length + options.list("circuit").length + options.list("host").length === 0)
     return refuse(
       context,
       "-limit",
       "Select the hosts with -limit or -circuit. For all hosts, use -limit='*'.",
     );
   const freezes = new Map<string, Freeze | undefined>();
-  const { failed, diagnostics } = await withHostRunner(context, async (runner) => {
-    const { project, attribution, report } = runner;
-    const hosts = [...Map.groupBy(runner.hosts, ({ host }) => host).values()].map(selectLogin);
-    const toChange = ({ host }: TargetHost): RecordedChange => ({
-      ...{ step: freezeStep, host, action: operation, freeze: freezes.get(host) },
-      result: freezes.has(host) ? "succeeded" : "failed",
-    });
-    await runner.forEach(hosts, {
-      async run({ host }, session) {
-        session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: operation }));
-        const { stdout } = await session.query(printFreeze, { purpose: `read ${freezePath}` });
-        const before = parseFreeze(stdout.toString());
-        const after = await change(session, before, attribution.user);
-        freezes.set(host, after);
-        const line = `${host} is ${after === before ? "already" : "now"} ${describeCondition(after)}`;
-        if (!options.flag("json")) terminal.out(`${sanitizeLine(line)}\n`);
-      },
-      finished: () => undefined,
-    });
-    // The hosts come first, so that an unavailable backend cannot delay a freeze.
-    const run = describeRun(context, project, { id: attribution.id, operation, approval: "none" as const });
-    const recording = await startRecording(run, () => hosts.map(toChange));
-    report(await recording.finish(freezes.size === hosts.length ? "succeeded" : "failed"));
-  });
+  const { failed, diagnostics } = await withHostRunner(
+    context,
+    async (runner) => {
+      const { project, attribution, report } = runner;
+      const hosts = [...Map.groupBy(runner.hosts, ({ host }) => host).values()].map(selectLogin);
+      const toChange = ({ host }: TargetHost): RecordedChange => ({
+        ...{ step: freezeStep, host, action: operation, freeze: freezes.get(host) },
+        result: freezes.has(host) ? "succeeded" : "failed",
+      });
+      await runner.forEach(hosts, {
+        async run({ host }, session) {
+          session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: operation }));
+          const { stdout } = await session.query(printFreeze, { purpose: `read ${freezePath}` });
+          const before = parseFreeze(stdout.toString());
+          const after = await change(session, before, attribution.user);
+          freezes.set(host, after);
+          const line = `${host} is ${after === before ? "already" : "now"} ${describeCondition(after)}`;
+          if (!options.flag("json")) terminal.out(`${sanitizeLine(line)}\n`);
+        },
+        finished: () => undefined,
+      });
+      // The hosts come first, so that an unavailable backend cannot delay a freeze.
+      const run = describeRun(context, project, { id: attribution.id, operation, approval: "none" as const });
+      const recording = await startRecording(run, () => hosts.map(toChange));
+      report(await recording.finish(freezes.size === hosts.length ? "succeeded" : "failed"));
+    },
+    { needsRoot: true },
+  );
   const conditions = [...freezes].map(([host, freeze]) => [host, describeCondition(freeze)]);
   if (options.flag("json"))
     terminal.json(

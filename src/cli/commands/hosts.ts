@@ -17,7 +17,7 @@ export async function runHosts(context: CommandContext<AdHocOption | HostListOpt
       login: logins && (logins.get(one.host) ?? "untested"),
     }));
   };
-  const { value: hosts, diagnostics, failed } = await withHostRunner(context, list, checks);
+  const { value: hosts, diagnostics, failed } = await withHostRunner(context, list, { needsLogins: checks });
   if (options.flag("json")) terminal.json(`${hostListJson(hosts ?? [], diagnostics)}\n`);
   else if (hosts !== undefined) terminal.out(hostListText(hosts));
   return failed ? 1 : 0;

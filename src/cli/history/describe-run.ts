@@ -1,6 +1,7 @@
 /** @module Describes a command for its record in the history. */
 import type { HistoryLocation, RunDescription } from "../../engine/history/index.ts";
 import { readHistorySettings } from "../../plugins/settings-file.ts";
+import { type HostSourceOption, hasCommandLineHosts } from "../ad-hoc/host-source-options.ts";
 import type { CommandContext } from "../command.ts";
 import type { reason } from "../command-line/shared-options.ts";
 
@@ -27,10 +28,17 @@ export const describeRun = <Run extends Pick<RunDescription, "id" | "approval">>
   run: Run,
 ): Run & HistoryLocation & Pick<RunDescription, "command" | "reason"> => ({
   ...locateHistory(context, project),
+  ...(isWithoutHistory(context.options) && { settings: { enabled: false } }),
   ...run,
   command: context.commandLine.map(formatArgument),
   reason: readReason(context.options),
 });
+
+/** Hosts from the command line belong to no project, so nothing must be left in the working directory. */
+function isWithoutHistory(options: CommandContext["options"]): boolean {
+  const declared = options.declaring<HostSourceOption>("inventory");
+  return declared !== undefined && hasCommandLineHosts(declared);
+}
 
 const readReason = (options: CommandContext["options"]): string | undefined =>
   options.declaring<typeof reason>("reason")?.value("reason");

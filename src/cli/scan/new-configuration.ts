@@ -5,10 +5,12 @@ import { loadConfiguration } from "../../compiler/index.ts";
 import { findDefaultUser } from "../../host/ssh/index.ts";
 import { OutputDirectory } from "../../platform/files/output-directory.ts";
 import { kinds } from "../../resources/index.ts";
-import { type Logins, printLogins, UniqueNames } from "../../scan/index.ts";
+import { type Logins, printLogins } from "../../scan/index.ts";
+import { UniqueNames } from "../../values/unique-names.ts";
+import { parseDestination } from "../ad-hoc/host-source-options.ts";
 import type { CommandContext } from "../command.ts";
 import { type ScanDestination, scanFileMode } from "./scan-destination.ts";
-import { parseDestination, type ScanOption } from "./scan-options.ts";
+import type { ScanOption } from "./scan-options.ts";
 
 const [circuit, circuitFile] = ["scanned", "main.circuit.hcl"];
 
@@ -18,7 +20,7 @@ export async function prepareNewConfiguration(context: CommandContext<ScanOption
   const output = new OutputDirectory(resolve(directory));
   const logins = await getLogins(context);
   // The logins come from a circuit, so that the scan connects in the same way as every later command.
-  const probe = `circuit "${circuit}" {\n${printLogins(logins, circuit)}\nstep "login" {\nstat {\npath = "/"\n}\n}\n}\n`;
+  const probe = `circuit "${circuit}" {\n${printLogins(logins, circuit)}\n}\n`;
   const withStaged = async <T>(files: ReadonlyMap<string, Buffer>, use: () => T): Promise<Awaited<T>> => {
     try {
       output.stage(new Map(), files, scanFileMode);

@@ -1,6 +1,8 @@
 /** @module Declares `conn3x scan`. */
+
+import { parseDestination } from "../ad-hoc/host-source-options.ts";
 import { command } from "../command.ts";
-import { parseDestination, scanOptions } from "./scan-options.ts";
+import { scanOptions } from "./scan-options.ts";
 
 export const scanCommand = command({
   name: "scan",

@@ -20,6 +20,7 @@ import { isEntries } from "../../values/compact-entries.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { openLoginSecrets } from "../evaluate/ephemeral/open-login-secrets.ts";
+import { walkCircuitLogins } from "../evaluate/hosts/circuit-logins.ts";
 import { type HostDefinition, listHostDefinitions } from "../evaluate/hosts/host-definitions.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory, Inventory } from "../evaluate/hosts/inventory.ts";
@@ -40,8 +41,8 @@ import { unknownResources } from "../evaluate/resources/resource-values.ts";
 import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
 import { createHostLimiter } from "../plan/host-limiter.ts";
-import { readHostData } from "../plan/read-host-data.ts";
-import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
+import { isolateInvalidHosts, readHostData } from "../plan/read-host-data.ts";
+import { createLoginLookup, toUsableLogin } from "../plan/ssh-settings-lookup.ts";
 import { createSelection } from "../select/selection.ts";
 import { type RunFilterOptions, splitPatterns } from "../select/selection-options.ts";
 import { checkLimitPatterns } from "../select/unmatched-filters.ts";
@@ -59,6 +60,8 @@ interface HostWithSshSettings extends CircuitAndHostName {
   readonly login: Login;
   /** Whether the host may be skipped if it is unreachable (`on_unreachable = "skip"`). */
   readonly isOptional: boolean;
+  /** Set if no step of the circuit logs in to the host. */
+  readonly hasNoSteps?: true;
 }
 
 /**
@@ -87,7 +90,7 @@ interface HostSource {
 
 /** @param ignoreUnsupportedBlocks whether blocks that require OpenTofu or Terraform are accepted */
 function loadHostSource(
-  options: HostListOptions & Partial<LoginEvaluation>,
+  options: HostListOptions & Partial<LoginEvaluation> & { readonly hasValidHosts?: boolean },
   ignoreUnsupportedBlocks = false,
 ): HostSource {
   const { configuration, provider, variables } = options;
@@ -102,6 +105,7 @@ function loadHostSource(
       functions,
       planTime,
       ignoreUnsupportedBlocks,
+      hasValidHosts: options.hasValidHosts ?? false,
       shard: options.shard,
       runCache: options.shard?.runCache,
     },
@@ -113,7 +117,8 @@ function loadHostSource(
 
 /**
  * Lists the hosts of every `circuit` block in configuration order, without connecting to them. Each host's SSH settings
- * come from the first step in which they are fully known.
+ * come from the first step in which they are fully known. With `needsLogin`, the hosts without steps are listed too, with
+ * the settings of their circuit.
  * @param names filters such as `-limit`
  */
 function listCircuitHosts(
@@ -175,10 +180,27 @@ function listCircuitHosts(
   const unknown = new Map<string, CircuitAndHostName>();
   const withoutSecrets = new Map<string, Value>();
   const excluded = new Set<string>();
+  const addHost = (
+    target: CircuitAndHostName & Pick<HostWithSshSettings, "hasNoSteps">,
+    ssh: Value | undefined,
+  ): void => {
+    const { circuit, host } = target;
+    const login = resolve(ssh);
+    if (login !== undefined) {
+      const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
+      found.set(`${circuit}/${host}`, { ...target, login, isOptional });
+    } else unknown.set(`${circuit}/${host}`, { circuit, host });
+    if (!withoutSecrets.has(`${circuit}/${host}`) && hasUnknownSecret(configured.circuitLogins, ssh))
+      withoutSecrets.set(`${circuit}/${host}`, ssh!);
+  };
   for (const { address, key, subject } of walkInstances(loaded, problems)) {
     const { circuit, host } = subject;
     if (!selection.includes(address, subject)) continue;
     if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
+    // The login of a delegated step leads to another machine.
+    const hasCircuitLogin =
+      needsLogin !== undefined && loaded.circuits.get(circuit)?.circuit.login !== undefined;
+    if (hasCircuitLogin && isDelegated(loaded.resources.get(address)!)) continue;
     const isNeeded = needsLogin?.({ circuit, host }, getInventory(loaded)) ?? true;
     const ssh = isNeeded ? logins.forInstance(address, key) : undefined;
     if (
@@ -186,14 +208,15 @@ function listCircuitHosts(
       (excludedHosts.hasLogin(ssh) && !isDelegated(loaded.resources.get(address)!))
     )
       excluded.add(host);
-    const login = resolve(ssh);
-    if (login !== undefined) {
-      const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
-      found.set(`${circuit}/${host}`, { circuit, host, login, isOptional });
-    } else unknown.set(`${circuit}/${host}`, { circuit, host });
-    if (!withoutSecrets.has(`${circuit}/${host}`) && hasUnknownSecret(configured.circuitLogins, ssh))
-      withoutSecrets.set(`${circuit}/${host}`, ssh!);
+    addHost({ circuit, host }, ssh);
   }
+  if (needsLogin !== undefined)
+    for (const { circuit, host, evaluate } of walkCircuitLogins(loaded)) {
+      if (found.has(`${circuit}/${host}`) || unknown.has(`${circuit}/${host}`)) continue;
+      const isNeeded = needsLogin({ circuit, host }, getInventory(loaded));
+      const ssh = isNeeded ? toUsableLogin(evaluate((problem) => problems.report(problem))) : undefined;
+      addHost({ circuit, host, hasNoSteps: true }, ssh);
+    }
   return {
     hosts: [...found.values()],
     withoutLogin: [...unknown].flatMap(([endpoint, one]) => (found.has(endpoint) ? [] : [one])),
@@ -230,6 +253,8 @@ interface HostSelection {
   readonly limits: readonly string[];
   /** Whether the caller connects to the hosts. If not, no host has a `login`. Defaults to true. */
   readonly needsLogins?: boolean;
+  /** Whether the hosts are a whole inventory, whose invalid records must not affect the other hosts. Defaults to false. */
+  readonly isWholeInventory?: boolean;
 }
 
 export interface SelectedHosts {
@@ -246,13 +271,14 @@ export interface SelectedHosts {
  */
 export async function selectHosts(
   options: HostListOptions,
-  { circuits, limits, needsLogins = true }: HostSelection,
+  { circuits, limits, needsLogins = true, isWholeInventory = false }: HostSelection,
 ): Promise<SelectedHosts> {
   const isSelected = createHostFilter(circuits, limits);
   const list = async (decrypts: boolean, toOpen?: readonly Value[]) => {
     const evaluation = createLoginEvaluation(options.configuration, options.variables, decrypts);
-    const unread = loadHostSource({ ...options, ...evaluation });
-    const loaded = await readHostData(unread.loaded, options.provider, unread.problems, { limit: limits });
+    const unread = loadHostSource({ ...options, ...evaluation, hasValidHosts: isWholeInventory });
+    const checkHosts = isWholeInventory && !unread.problems.failed ? isolateInvalidHosts : readHostData;
+    const loaded = await checkHosts(unread.loaded, options.provider, unread.problems, { limit: limits });
     const { all, failedHosts } = unread.problems;
     const isIsolated = failedHosts.size > 0 && !hasErrors(all.filter(({ host }) => host === undefined));
     const source = { ...unread, loaded, ...(isIsolated && { problems: new DiagnosticCollector() }) };
@@ -333,7 +359,10 @@ function filterHosts(
   const [problem] = checkLimitPatterns(patterns, all, inventory);
   if (hosts.length > 0 && problem !== undefined) return { hosts: [], problem };
   const isSelected = createHostFilter(circuits, limits);
-  const chosen = hosts.filter((host) => isSelected(host, inventory));
+  const matching = hosts.filter((host) => isSelected(host, inventory));
+  // A circuit that only declares a host must not replace the login of the circuit that manages it.
+  const managed = new Set(matching.filter((one) => !("hasNoSteps" in one)).map(targetKey));
+  const chosen = matching.filter((one) => !("hasNoSteps" in one && managed.has(targetKey(one))));
   const unique = new Map(chosen.map((one) => [targetKey(one), one]));
   // A host can be listed in several `circuit` blocks, and may be skipped only if all of them allow it. When removing
   // duplicates, keep the entry that does not allow skipping.
@@ -341,7 +370,7 @@ function filterHosts(
   if (unique.size > 0) return { hosts: [...unique.values()] };
   const detail =
     hosts.length === 0
-      ? 'The configuration does not contain a circuit that has both hosts and steps. Add a step to the circuit. A query step with run = "true" changes nothing.'
+      ? "No hosts are defined, or their names are known only after an apply. Check the hosts of the circuits, or the inventory."
       : `No host matches the selection. Available hosts: ${all.join(", ")}.`;
   return {
     hosts: [],

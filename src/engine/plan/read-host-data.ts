@@ -61,7 +61,7 @@ export async function readHostData(
   loaded: LoadedConfiguration,
   provider: Provider,
   problems: DiagnosticCollector,
-  { limit = [], failed = [] }: RunFilterOptions = {},
+  options: RunFilterOptions = {},
 ): Promise<LoadedConfiguration> {
   const sources = problems.failed ? [] : listHostSources(loaded);
   if (sources.length === 0) return loaded;
@@ -86,12 +86,22 @@ export async function readHostData(
     await Promise.all(reads);
     if (problems.failed) return loaded;
   }
-  const evalContext = { ...loaded.evalContext, hostData };
+  const withData = { ...loaded, evalContext: { ...loaded.evalContext, hostData } };
+  return isolateInvalidHosts(withData, provider, problems, options);
+}
+
+/** Returns a copy of the configuration without its invalid hosts. Each is reported, unless `limit` or `failed` excludes it. */
+export function isolateInvalidHosts(
+  loaded: LoadedConfiguration,
+  provider: Provider,
+  problems: DiagnosticCollector,
+  { limit = [], failed = [] }: RunFilterOptions,
+): LoadedConfiguration {
   const patterns = splitPatterns(limit);
   const isNeeded = (host: string, groups: readonly string[]) =>
     !failed.includes(host) && isHostSelected(patterns, host, groups);
-  const rejectedHosts = rejectInvalidHosts({ ...loaded, evalContext }, provider.schema, problems, isNeeded);
-  return { ...loaded, evalContext: { ...evalContext, rejectedHosts } };
+  const rejectedHosts = rejectInvalidHosts(loaded, provider.schema, problems, isNeeded);
+  return { ...loaded, evalContext: { ...loaded.evalContext, rejectedHosts } };
 }
 
 /** Returns the data sources to read, in dependency order. */

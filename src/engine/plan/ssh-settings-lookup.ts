@@ -170,7 +170,10 @@ const hasDriftBlock = memoize(({ resource }: LoadedResource) =>
   ),
 );
 
-const toUsableLogin = memoize((login: Value) => (isWhollyKnown(login) ? withoutMarks(login) : undefined));
+/** Returns an `ssh` block without its marks, or undefined if a part of it is unknown. */
+export const toUsableLogin = memoize((login: Value) =>
+  isWhollyKnown(login) ? withoutMarks(login) : undefined,
+);
 
 function withoutMarks(login: Value): Value {
   if (!containsAnyMark(login)) return login;

@@ -72,7 +72,7 @@ export function rejectInvalidHosts(
         const groups = readHostGroups(data.get(host)!) ?? [];
         rejected.set(host, { groups, invalid: unusable.get(host) });
         if (!isNeeded(host, groups)) continue;
-        problems.report(appendDetail(problem, `The hosts come from ${sources}.`));
+        problems.report(sources === "" ? problem : appendDetail(problem, `The hosts come from ${sources}.`));
         problems.failedHosts.add(host);
       }
       byLocal.set(qualifiedValueName(module, "local", hostsLocalName(circuit.name)), rejected);
