@@ -14,7 +14,10 @@ import type { Terminal } from "./terminal/terminal.ts";
  * The exit code of a command: 0 for success, 1 for an error, and 2 for changes or drift. Code 3 means that a host could
  * not be read, or that `fmt -check` found unformatted files. Code 4 means that `-drift-only` or a freeze has excluded hosts.
  */
-export type ExitCode = 0 | 1 | 2 | 3 | 4;
+export type ExitCode = 0 | 1 | 2 | 3 | 4 | RemoteExitStatus;
+
+/** The exit status of a command on a host, which `conn3x ssh` passes on. */
+export type RemoteExitStatus = number & { readonly isRemote: true };
 
 /**
  * The inputs and services that a command receives.

@@ -369,7 +369,7 @@ export const commandSet: CommandRegistry = {
   groups,
   sections: {
     "Main commands":
-      "init validate plan apply destroy drift status history hosts access run procedure kinds circuits explain fmt test".split(
+      "init validate plan apply destroy drift status history hosts access run ssh procedure kinds circuits explain fmt test".split(
         " ",
       ),
     "State commands": ["show", "output", "state", "import", "workspace", "force-unlock"],

@@ -1,6 +1,12 @@
 /** @module Declares the commands that connect to hosts. */
 
-import { adHocOptions, batchOptions, freezeOptions, hostListOptions } from "./ad-hoc/ad-hoc-options.ts";
+import {
+  adHocOptions,
+  batchOptions,
+  freezeOptions,
+  hostListOptions,
+  sshOptions,
+} from "./ad-hoc/ad-hoc-options.ts";
 import { keyOption } from "./ad-hoc/key-option.ts";
 import { type CommandDefinition, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
@@ -177,6 +183,19 @@ export const hostCommands: readonly CommandDefinition[] = [
       reason,
     ],
     load: async () => (await import("./commands/run.ts")).runRun,
+  }),
+  command({
+    name: "ssh",
+    summary: "Open a shell on a host",
+    description:
+      "This command starts the system's ssh with the host's address, user, key, host key and jump hosts. It uses the become settings only with -become, and the host then prompts for any password. " +
+      "The exit code is that of the shell or command, 255 if ssh fails, and 1 if the host cannot be selected.",
+    args: [
+      { name: "HOST", description: "Name of the host. Omit it with -host" },
+      { name: "COMMAND", description: "Command to run instead of a shell, placed after --", many: true },
+    ],
+    options: sshOptions,
+    load: async () => (await import("./commands/ssh.ts")).runSsh,
   }),
   command({
     name: "freeze",

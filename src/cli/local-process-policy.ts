@@ -11,8 +11,8 @@ import type { CommandDefinition } from "./command.ts";
 import type { ParsedOptions } from "./command-line/option.ts";
 import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
 
-/** The commands that must be allowed to spawn processes because they simulate a host or run servers on the local machine. */
-const localHostCommands = ["demo", "dev-fleet"];
+/** The commands that must be allowed to spawn processes because they simulate a host, run servers or only start `ssh`. */
+const programCommands = ["demo", "dev-fleet", "ssh"];
 
 /** Returns the command-line flag that forbids programs and plug-ins, or undefined if no such flag is set. */
 export function getNoExecFlag(options: ParsedOptions<never>): "-untrusted" | "-no-exec" | undefined {
@@ -42,7 +42,7 @@ export function limitPrograms(
       "Conflicting options",
       `The ${flag} option cannot be used with the engine ${engine.name}, which is an external program that starts providers and can run local commands from the configuration. Use -engine=embedded instead.`,
     );
-  if (isRefused || (!logsIn && !startsPrograms && !localHostCommands.includes(name)))
+  if (isRefused || (!logsIn && !startsPrograms && !programCommands.includes(name)))
     disableProgramExecution(isRefused);
   return undefined;
 }

@@ -27,6 +27,9 @@ export const adHocOptions = [
   json,
 ] as const satisfies readonly OptionSpec[];
 
+/** The options of `conn3x ssh`. The system's `ssh` prompts for secrets and prints the output itself. */
+export const sshOptions = [...variableOptions, ...hostSourceOptions] as const satisfies readonly OptionSpec[];
+
 /** Splits the value of `-batch` into its sizes. The list may also be written as in a `rollout` block: `[1, "25%"]`. */
 export const splitBatchSizes = (text: string): readonly string[] =>
   splitPatterns([text.replace(/^\[(.*)\]$/, "$1").replaceAll('"', "")]);
@@ -90,4 +93,5 @@ export const freezeOptions = [
 export type FreezeOption = (typeof freezeOptions)[number];
 export type HostListOption = (typeof hostListOptions)[number];
 export type AdHocOption = (typeof adHocOptions)[number];
+export type SshOption = (typeof sshOptions)[number];
 export type BatchOption = (typeof batchOptions)[number];

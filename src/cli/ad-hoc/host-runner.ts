@@ -105,7 +105,7 @@ export async function withSelectedHosts<T>(
   const { parallelism, isJson } = request;
   const diagnostics: Diagnostic[] = [];
   const report = (reported: readonly Diagnostic[]): void => {
-    const found = reported.map(describeWithoutSource);
+    const found = describeWithoutSource(reported, request.read.configuration);
     diagnostics.push(...found);
     if (!isJson) terminal.report(found);
   };
@@ -180,7 +180,7 @@ async function runTask(
   return [];
 }
 
-const unknownLoginError = (host: string): HostError =>
+export const unknownLoginError = (host: string): HostError =>
   new HostError(
     "login_settings",
     host,

@@ -2,7 +2,7 @@
  * @module Determines where a command such as `conn3x run` finds its hosts: in the configuration, or in `-host` or
  * `-inventory`. These options become a circuit in memory, so their hosts are validated and logged in to like all others.
  */
-import { loadParsedFile } from "../../compiler/index.ts";
+import { type Configuration, loadParsedFile } from "../../compiler/index.ts";
 import { appendDetail, type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
@@ -52,16 +52,30 @@ export const readHostSelection = (options: Options) => ({
   isWholeInventory: options.value("inventory") !== undefined,
 });
 
-/** Rewrites a diagnostic about the generated circuit in the terms of the command line. */
-export function describeWithoutSource(diagnostic: Diagnostic): Diagnostic {
+/** Rewrites the diagnostics about a generated circuit in the terms of the command line. */
+export function describeWithoutSource(
+  diagnostics: readonly Diagnostic[],
+  { files }: Configuration,
+): readonly Diagnostic[] {
+  return files[0]?.name === generatedFile ? diagnostics.map(rewriteDiagnostic) : diagnostics;
+}
+
+function rewriteDiagnostic(diagnostic: Diagnostic): Diagnostic {
   const { range, ...rest } = diagnostic;
+  if (rest.code === "login-secret-not-decrypted") {
+    const detail = rest.detail.replace(
+      "vault_password is wrong",
+      "-vault-password-file is missing or wrong,",
+    );
+    return { ...rest, summary: "Failed to decrypt the inventory", detail };
+  }
   if (range?.file.name !== generatedFile) return diagnostic;
   const cause = rest.detail.replace(
     /^(?:Call to function "[^"]*" failed|Invalid value for "path" parameter): /,
     "",
   );
   const detail = cause
-    .replaceAll(/\bvault_password\b/g, "-vault-password-file")
+    .replace(/; this function works only .*/s, ". Check -vault-password-file.")
     .replace("Leave the host out of the circuit", "Leave the host out with -limit");
   return { ...rest, detail, ...(cause !== rest.detail && { summary: "Failed to read the inventory" }) };
 }

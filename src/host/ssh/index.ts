@@ -49,5 +49,6 @@ export { matchesPatterns } from "./config/patterns.ts";
 export { findUnknownOwnerAdvice } from "./files/put-file.ts";
 export { queryTimeoutSeconds } from "./shell/fact-shell.ts";
 export { createPrivateAgentPool } from "./transport/dedicated-ssh-agent.ts";
+export { openTerminal } from "./transport/open-terminal.ts";
 export { prepareOpensshCommand } from "./transport/openssh-command.ts";
 export { findDefaultUser, loadEffectiveLogin } from "./config/effective-login-settings.ts";

@@ -80,6 +80,14 @@ describe("hosts on the command line", () => {
     expect(readdirSync(cwd)).toEqual([folder]);
   });
 
+  test("decrypts an inventory with -vault-password-file", async () => {
+    const hosts = ["hosts", `-inventory=${join(import.meta.dirname, "../../fixtures/inventories/vault")}`];
+    expect(await getError(...hosts)).toContain("-vault-password-file is missing or wrong");
+    expect(await getError(...hosts, "-vault-password-file=pw")).toContain('"pw". Check -vault-password-file');
+    write("pw", "fixture\r\n");
+    expect(await conn3x(...hosts, "-vault-password-file=pw")).toMatchObject({ status: 0, stderr: "" });
+  });
+
   test("reports mistakes without the generated circuit", async () => {
     expect(await getError("hosts")).toContain("add -host web1,web2 or -inventory PATH");
     expect(await getError("hosts", "-host=a:b")).toContain('[USER@]ADDRESS[:PORT], not "a:b"');

@@ -32,6 +32,8 @@ export interface OpensshCredentialHelpers {
   readonly passphrases: PassphraseProvider | undefined;
   /** Called with a warning if the target host or a jump host is configured to allow weak algorithms. */
   warn?(text: string): void;
+  /** Whether a person reads the output of `ssh` and can respond to its prompts. Defaults to false. */
+  readonly isInteractive?: boolean;
 }
 
 /**
@@ -42,7 +44,7 @@ export interface OpensshCredentialHelpers {
 export async function prepareOpensshCommand(
   login: SshLoginSettings,
   directory: string,
-  { agents, passphrases, warn }: OpensshCredentialHelpers,
+  { agents, passphrases, warn, isInteractive = false }: OpensshCredentialHelpers,
 ): Promise<OpensshCommand> {
   const logins: SshLoginSettings[] = [];
   const leases: SshAgentLease[] = [];
@@ -60,9 +62,11 @@ export async function prepareOpensshCommand(
     if (agent !== undefined) leases.push(agent);
     const files = { agentSocket: agent?.socket, hostKey };
     return [
+      // The first value of an option wins.
+      ...(isInteractive ? ["-o", "LogLevel=INFO"] : []),
       ...opensshArguments(own, effective, files),
       "-o",
-      `BatchMode=${needsAskpass(own) ? "no" : "yes"}`,
+      `BatchMode=${isInteractive || needsAskpass(own) ? "no" : "yes"}`,
       ...(await jumpArguments(own, declaringLogin)),
     ];
   };

@@ -1,5 +1,7 @@
 /** @module Translates the error output of a failed `ssh` connection attempt into a HostError. */
 
+import { isResourceExhaustion, systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
+import { isProgramMissing } from "../../../platform/process/start.ts";
 import {
   droppedConnectionAdvice,
   HostError,
@@ -148,4 +150,17 @@ function classifyFailure(login: SshLoginSettings, stderr: string): OpensshFailur
     };
   }
   return { code: "unreachable", message: ({ host }) => `Failed to connect to ${host}` };
+}
+
+/** @param advice the next step, unless the controller has run out of resources */
+export function sshStartError(login: SshLoginSettings, error: Error, advice: string): HostError {
+  const message = `The ssh program cannot be started: ${isProgramMissing("ssh", error) ? "it was not found in PATH" : systemReason(error)}`;
+  return new HostError(
+    "login_settings",
+    login.host,
+    message,
+    isResourceExhaustion(error) ? systemErrorAdvice(error) : advice,
+    false,
+    { cause: error },
+  );
 }

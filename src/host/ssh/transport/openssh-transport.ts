@@ -8,9 +8,8 @@ import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import pLimit from "p-limit";
-import { isResourceExhaustion, systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
 import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
-import { isProgramMissing, startProgram } from "../../../platform/process/start.ts";
+import { startProgram } from "../../../platform/process/start.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { type EffectiveLoginSettings, loadEffectiveLogin } from "../config/effective-login-settings.ts";
@@ -25,7 +24,13 @@ import type { SshLoginSettings } from "../login/login.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
 import { createPrivateAgentPool } from "./dedicated-ssh-agent.ts";
 import { type OpensshCredentialHelpers, prepareOpensshCommand } from "./openssh-command.ts";
-import { checkKeyRecorded, classifyTransientFailure, listMessages, opensshError } from "./openssh-errors.ts";
+import {
+  checkKeyRecorded,
+  classifyTransientFailure,
+  listMessages,
+  opensshError,
+  sshStartError,
+} from "./openssh-errors.ts";
 import { createProcessChannel, type ProcessChannel, waitForSpawn } from "./process-channel.ts";
 import { canRetry, retryDelay, withAttemptCount } from "./retries.ts";
 import type { ChannelEvents, Connection, LoginSettingsWarning, Transport } from "./transport.ts";
@@ -40,6 +45,7 @@ const assumeOpenAfterMs = 500;
  * channels may close before the master exits.
  */
 const masterExitGraceMs = 500;
+const missingSshAdvice = 'Install the OpenSSH client, or set transport = "ssh2" to use the built-in client.';
 
 export function createOpensshTransport(
   options: {
@@ -116,7 +122,7 @@ async function startMaster(
     const timer = setTimeout(() => outcome.reject(loginTimeoutError(login, effective)), Math.max(0, limit));
     signal.addEventListener("abort", abort);
     if (signal.aborted) abort();
-    master.on("error", (error) => outcome.reject(sshStartError(login, error)));
+    master.on("error", (error) => outcome.reject(sshStartError(login, error, missingSshAdvice)));
     master.on("close", () => outcome.resolve(false));
     // `ssh` runs the LocalCommand (`echo up`) once it has logged in and created the control socket, so any output means
     // success.
@@ -289,18 +295,4 @@ async function waitForChannel(
 function loginTimeoutError(login: SshLoginSettings, effective: EffectiveLoginSettings): HostError {
   const message = `ssh did not log in to ${login.address} within ${effective.connectTimeout} s`;
   return new HostError("unreachable", login.host, message, "Increase connect_timeout to wait longer.");
-}
-
-function sshStartError(login: SshLoginSettings, error: Error): HostError {
-  const message = `The ssh program cannot be started: ${isProgramMissing("ssh", error) ? "it was not found in PATH" : systemReason(error)}`;
-  return new HostError(
-    "login_settings",
-    login.host,
-    message,
-    isResourceExhaustion(error)
-      ? systemErrorAdvice(error)
-      : 'Install the OpenSSH client, or set transport = "ssh2" to use the built-in client.',
-    false,
-    { cause: error },
-  );
 }
