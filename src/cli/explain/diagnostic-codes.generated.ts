@@ -737,6 +737,7 @@ export const diagnosticCodes: readonly string[] = [
   "setting-changed-on-host",
   "setting-requires-embedded-engine",
   "setting-requires-hosts",
+  "several-hosts-selected",
   "shard-changed",
   "shard-lease-lost",
   "shard-map-invalid",
