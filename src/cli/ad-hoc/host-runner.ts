@@ -16,7 +16,7 @@ import type { HostConnectionOption } from "../command-line/shared-options.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
-import { listenForInterrupts } from "../terminal/interrupts.ts";
+import { type InterruptController, listenForInterrupts } from "../terminal/interrupts.ts";
 import type { AdHocOption } from "./ad-hoc-options.ts";
 import { readBecomeOption, withBecome } from "./become-option.ts";
 import { describeWithoutSource, readHostSelection, readHostSource } from "./host-source.ts";
@@ -44,6 +44,8 @@ export interface HostRunner {
   readonly definitions: SelectedHosts["definitions"];
   /** Aborted by the first Ctrl-C. No further host is started after that. */
   readonly signal: AbortSignal;
+  /** Selects the messages that Ctrl-C prints. The initial phase is `acting`. */
+  readonly enter: InterruptController["enter"];
   /** Runs a task on some of the hosts, on at most `-parallelism` hosts at a time. */
   forEach(hosts: readonly TargetHost[], task: HostTask): Promise<void>;
   /** Prints diagnostics, or collects them for the JSON document if `-json` is set. */
@@ -128,6 +130,7 @@ export async function withSelectedHosts<T>(
       hosts,
       definitions,
       signal,
+      enter: interrupts.enter,
       forEach,
       report,
     });

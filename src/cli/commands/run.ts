@@ -1,13 +1,15 @@
 /** @module Implements `conn3x run -- COMMAND`, which runs an ad hoc command on the hosts. */
 
+import { setMaxListeners } from "node:events";
 import { frozenHostWarning } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { TargetHost } from "../../engine/index.ts";
 import { assignBatches, findStopReason, parseHostCount } from "../../host/rollout/host-batches.ts";
 import { parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
-import { formatLogLine } from "../../host/ssh/index.ts";
+import { formatLogLine, type RunCommandRequest, type Session } from "../../host/ssh/index.ts";
 import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
+import { LiveOutput, maxHeldBytes } from "../ad-hoc/live-output.ts";
 import { readCommandInput } from "../ad-hoc/read-command-input.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
@@ -39,24 +41,29 @@ async function runInBatches(
 ): Promise<readonly HostOutput[]> {
   const { terminal, options, args } = context;
   const { attribution, hosts, signal, forEach, report } = runner;
+  runner.enter("running");
+  // The command on each host listens to the signal.
+  setMaxListeners(0, signal);
+  const isJson = options.flag("json");
   const outputs = new Map(hosts.map((target) => [target, createEmptyOutput(target)]));
   const recording = await recordAdHocCommand(context, runner, () => [...outputs.values()]);
   const print = (text: string): void => {
-    if (!options.flag("json")) terminal.out(text);
+    if (!isJson) terminal.out(text);
   };
   const finish = (target: TargetHost, outcome: Partial<HostOutput> | undefined): void => {
     outputs.set(target, { ...outputs.get(target)!, ...outcome });
     recording.update();
     print(hostOutputText(outputs.get(target)!, terminal.colors));
+    if (!isJson) outputs.set(target, { ...outputs.get(target)!, ...noOutput });
   };
   const task: HostTask = {
     async run(target, session) {
       session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: adHocStep }));
       const reading = session.query(printFreeze, { purpose: "check for a freeze" }).catch(() => undefined);
-      const { status, stdout, stderr } = await session.run({
-        script: args.join(" "),
-        ...(stdin && { stdin }),
-      });
+      const request = { script: args.join(" "), signal, ...(stdin && { stdin }) };
+      const { status, stdout, stderr } = await (isJson
+        ? session.run(request)
+        : runWithLiveOutput(session, request, new LiveOutput(target.host, terminal)));
       const freeze = parseFreeze((await reading)?.stdout.toString("utf8") ?? "");
       if (freeze !== undefined) report([{ ...frozenHostWarning(target.host, freeze), host: target.host }]);
       outputs.set(target, { ...createEmptyOutput(target), status, stdout, stderr });
@@ -79,6 +86,17 @@ async function runInBatches(
   }
   await recording.finish([...outputs.values()].some(hasFailed));
   return [...outputs.values()];
+}
+
+/** Runs a command, and returns its result without the output that has been printed already. */
+async function runWithLiveOutput(session: Session, request: RunCommandRequest, live: LiveOutput) {
+  const limits = { truncatesOutput: true, maxStreamBytes: 2 * maxHeldBytes };
+  const result = await session.run({ ...request, ...limits, onChunk: live.write }).catch((error: unknown) => {
+    live.end(false);
+    throw error;
+  });
+  live.end(true);
+  return live.isStreaming ? { ...result, ...noOutput } : result;
 }
 
 /** Splits the hosts into batches. The defaults are those of a `rollout` block, if either option is given. */
@@ -108,10 +126,11 @@ function tooManyFailuresError(
   );
 }
 
+const noOutput = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+
 const createEmptyOutput = ({ circuit, host }: TargetHost): HostOutput => ({
   circuit,
   host,
   status: undefined,
-  stdout: Buffer.alloc(0),
-  stderr: Buffer.alloc(0),
+  ...noOutput,
 });

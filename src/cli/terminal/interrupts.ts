@@ -8,10 +8,10 @@ import type { Terminal } from "./terminal.ts";
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * The current activity of a command: reading hosts without changing them, prompting for approval, applying changes, or
- * waiting for an external engine.
+ * The current activity of a command: reading hosts without changing them, prompting for approval, applying changes,
+ * running an ad hoc command, or waiting for an external engine.
  */
-export type CommandPhase = "reading" | "prompting" | "acting" | "waiting";
+export type CommandPhase = "reading" | "prompting" | "acting" | "running" | "waiting";
 
 export interface InterruptController extends Disposable {
   /** A signal that is aborted by the first interrupt. */
@@ -33,6 +33,7 @@ const firstInterruptMessages: Record<CommandPhase, string> = {
   reading: "\nStopping. Nothing was changed.\n",
   prompting: "",
   acting: "\nStopping after the running operations finish. Press Ctrl-C again to abort them.\n",
+  running: "\nEnding the commands on the hosts. Press Ctrl-C again to stop waiting for them.\n",
   waiting: "\nStopping. Waiting for the engine to exit. Press Ctrl-C again to terminate it.\n",
 };
 
@@ -43,6 +44,7 @@ const secondInterruptMessages: Record<CommandPhase, string> = {
   reading: "\nClosing all connections.\n",
   prompting: "\nClosing all connections.\n",
   acting: abortOperationsMessage,
+  running: "\nClosing all connections. The commands may continue to run on the hosts.\n",
   waiting: "\nTerminating the engine.\n",
 };
 

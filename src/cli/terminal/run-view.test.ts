@@ -30,6 +30,7 @@ function open() {
     err: () => {},
     lost: new AbortController().signal,
     problem: () => undefined,
+    drained: () => undefined,
     colors: pico.createColors(false),
     width: 78,
     height: Infinity,

@@ -8,6 +8,8 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 export interface StandardOutputWriter {
   /** Writes text to standard output. After a write failure, further text is discarded. */
   out(text: string): void;
+  /** Returns a promise if the reader of standard output is behind. It resolves when there is room again, or on a failure. */
+  drained(): Promise<void> | undefined;
   /** Writes text to standard error. Write failures are ignored. */
   err(text: string): void;
   /**
@@ -34,7 +36,9 @@ export function processOutput(): StandardOutputWriter {
 
 /** The subset of a writable stream that `openOutput` needs. */
 export interface OutputStream {
+  readonly writableNeedDrain?: boolean;
   write(text: string): unknown;
+  on(event: "drain", listener: () => void): unknown;
   on(event: "error", listener: (error: NodeJS.ErrnoException) => void): unknown;
 }
 
@@ -42,7 +46,14 @@ export function openOutput(stdout: OutputStream, stderr: OutputStream): Standard
   const controller = new AbortController();
   let problem: Diagnostic | undefined;
   let silent = false;
+  let room: PromiseWithResolvers<void> | undefined;
+  const wake = (): void => {
+    room?.resolve();
+    room = undefined;
+  };
+  stdout.on("drain", wake);
   stdout.on("error", (error) => {
+    wake();
     if (controller.signal.aborted) return;
     if (error.code !== "EPIPE") problem = writeFailedError(error);
     controller.abort();
@@ -52,6 +63,11 @@ export function openOutput(stdout: OutputStream, stderr: OutputStream): Standard
   });
   return {
     out: (text) => void (controller.signal.aborted || stdout.write(text)),
+    drained() {
+      if (controller.signal.aborted || !stdout.writableNeedDrain) return undefined;
+      room ??= Promise.withResolvers();
+      return room.promise;
+    },
     err: (text) => void (silent || stderr.write(text)),
     lost: controller.signal,
     problem: () => problem,

@@ -25,7 +25,7 @@ import {
   type SharedSshdState,
 } from "./login/renewable-connection.ts";
 import type { CommandResult, RunCommandRequest, Session } from "./session.ts";
-import { createRunId } from "./shell/command-marker.ts";
+import { createRunId, stopMarkedCommand } from "./shell/command-marker.ts";
 import { createOrphanTracker } from "./shell/orphaned-command-tracker.ts";
 import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand, runInReservedShell } from "./shell/run-command.ts";
@@ -177,7 +177,8 @@ export function createHostSession(
       onClose?.(close);
     };
     const terminal = link.terminal();
-    const mark = request.work === undefined ? undefined : leftovers.mark(request);
+    const needsMark = request.work !== undefined || request.signal !== undefined;
+    const mark = needsMark ? leftovers.mark(request) : undefined;
     try {
       return await runCommand(channels.openTemporary, login, request, {
         environment,
@@ -186,6 +187,7 @@ export function createHostSession(
         prelude,
         fence,
         onClose: began,
+        stop: () => queue.mutate(stopMarkedCommand(mark!).text),
         claimShell: (events) =>
           spare instanceof SpareShell ? spare.claim(channels, environment, events) : undefined,
       });

@@ -21,6 +21,7 @@ export type {
   SshdChanges,
   SshReloginControl,
   NewFileUploadRequest,
+  OutputChunkListener,
   RunningCommandOrigin,
   RunCommandRequest,
   ReadOnlySession,

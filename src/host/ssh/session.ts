@@ -52,6 +52,9 @@ export interface UploadProgress {
 /** Receives the progress of an upload when it starts and after each chunk. */
 export type UploadListener = (progress: UploadProgress) => void;
 
+/** Receives unmasked output. If it returns a promise, which must not reject, no more is read until that resolves. */
+export type OutputChunkListener = (stream: "stdout" | "stderr", chunk: Buffer) => Promise<void> | undefined;
+
 /** A channel that is opened ahead of its request (see {@link Session.prepareChannel}). */
 export interface SpareChannel {
   /** Closes the channel, unless a request has used it. */
@@ -75,6 +78,18 @@ export interface RunCommandRequest {
   readonly consumeStdout?: (chunk: Buffer) => void;
   /** Whether a stream that exceeds {@link maxResponseBytes} loses its start. By default, the request fails. */
   readonly truncatesOutput?: boolean | undefined;
+  /** A lower limit for {@link truncatesOutput}, in bytes. It must exceed the mebibyte that is kept. */
+  readonly maxStreamBytes?: number;
+  /**
+   * Receives the output as it arrives, in addition to the result. A reserved shell passes on only the standard output,
+   * and does not wait for the listener, because {@link maxResponseBytes} limits its output.
+   */
+  readonly onChunk?: OutputChunkListener | undefined;
+  /**
+   * Ends the command and its descendants on a host with `/proc`. The result has the resulting exit status. A command that
+   * has not been sent yet fails with code `closed`.
+   */
+  readonly signal?: AbortSignal;
   /** The timeout in seconds for this command. It overrides the host's `command_timeout` setting. */
   readonly timeout?: number;
   /** The timeout in seconds if neither {@link timeout} nor `command_timeout` is set. */

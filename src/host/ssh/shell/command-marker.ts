@@ -5,8 +5,9 @@
  * itself. Only the same user and root can read a process's environment (proc_pid_environ(5)).
  */
 import { hash, randomBytes } from "node:crypto";
-import { type Script, script } from "../../shell/script.ts";
+import { raw, type Script, script } from "../../shell/script.ts";
 import type { RunCommandRequest } from "../session.ts";
+import stopLibrary from "./stop-command.sh";
 
 /**
  * The environment variable that tags a running command so that it can be found after a lost connection. Its value is
@@ -50,6 +51,13 @@ export const listMarks: Script = script`grep -qs CONN3X_OPERATION= /proc/[0-9]*/
 case $? in 1 | 2) exit 0 ;; esac
 printf '%s\0' /proc/[0-9]*/environ |
   xargs -0 cat 2>/dev/null | tr '\0' '\n' | sed -n 's/^CONN3X_OPERATION=//p'`;
+
+/** The time in seconds from SIGTERM to SIGKILL. */
+const stopGraceSeconds = 10;
+
+/** Returns a script that ends the command with a tag, and waits until its processes are gone. */
+export const stopMarkedCommand = (mark: string): Script => script`${raw(stopLibrary)}
+c3x_stop_command ${`${markVariable}=${mark}`} ${stopGraceSeconds}`;
 
 export interface RunningCommandMarker {
   readonly mark: string;

@@ -35,7 +35,7 @@ export interface PersistentShellRequest extends ShellRequest {
 }
 
 /** Replaces the shell's timeout for one script, and reports the script's progress. */
-export interface SlowScriptHooks extends Pick<RunCommandRequest, "onOutput"> {
+export interface SlowScriptHooks extends Pick<RunCommandRequest, "onOutput" | "onChunk"> {
   /** The number of seconds to wait for the result, or 0 for no limit. */
   readonly timeout: number;
   onStart(): void;
@@ -103,6 +103,8 @@ export async function openFactShell(
   /** Set once the shell has failed or been closed. All later requests are rejected with this error. */
   let failure: HostError | undefined;
   let isReading = false;
+  /** The listener of the script whose standard output is arriving. */
+  let onChunk: SlowScriptHooks["onChunk"];
 
   /** Runs the clock of the host's time limit for reads. A read that is still waiting behind a change does not count. */
   const setReading = (reads: boolean): void => {
@@ -164,6 +166,7 @@ export async function openFactShell(
     started(id) {
       begun.add(id);
       waiting.get(id)!.slow?.onStart();
+      onChunk = waiting.get(id)!.slow?.onChunk;
     },
     isSlow() {
       const [first] = waiting.values();
@@ -189,7 +192,13 @@ export async function openFactShell(
     login,
     { environment: "facts", terminal },
     {
-      mark: results.mark,
+      mark(stream, content, label) {
+        if (stream === "stdout" && label.startsWith("-e")) onChunk = undefined;
+        results.mark(stream, content, label);
+      },
+      output(stream, chunk) {
+        if (stream === "stdout" && !over) void onChunk?.(stream, chunk);
+      },
       maxBytes: () =>
         Math.max(maxResponseBytes, ...[...waiting.values()].map(({ maxBytes = 0 }) => maxBytes)) -
         results.bufferedBytes(),

@@ -36,10 +36,12 @@ const keptBytes = 1024 * 1024;
  * @param token the random prefix of every delimiter
  * @param onMark called with the output since the previous delimiter, and the text after the token (without a trailing
  *   carriage return)
+ * @param onOutput called with each part of the output, as soon as it cannot be the start of a delimiter
  */
 export function createMarkReader(
   token: string,
   onMark: (content: Buffer, label: string) => void,
+  onOutput?: (chunk: Buffer) => void,
 ): OutputMarkerReader {
   const needle = Buffer.from(token, "latin1");
   /** The buffered output that has already been searched and contains no delimiter. */
@@ -48,8 +50,18 @@ export function createMarkReader(
   let tail: Buffer = Buffer.alloc(0);
 
   const settle = (count: number): void => {
-    if (count > 0) settled.add(tail.subarray(0, count));
+    if (count === 0) return;
+    const output = tail.subarray(0, count);
+    settled.add(output);
     tail = tail.subarray(count);
+    onOutput?.(output);
+  };
+  /** Returns the offset from which the tail is the start of the token, or the length of the tail. */
+  const findPartialToken = (): number => {
+    let at = tail.indexOf(needle[0]!, Math.max(0, tail.length - needle.length + 1));
+    while (at >= 0 && needle.compare(tail, at, tail.length, 0, tail.length - at) !== 0)
+      at = tail.indexOf(needle[0]!, at + 1);
+    return at < 0 ? tail.length : at;
   };
 
   return {
@@ -57,7 +69,7 @@ export function createMarkReader(
       tail = tail.length === 0 ? chunk : Buffer.concat([tail, chunk]);
       for (;;) {
         const at = tail.indexOf(needle);
-        if (at < 0) return settle(Math.max(0, tail.length - needle.length + 1));
+        if (at < 0) return settle(findPartialToken());
         settle(at);
         const label = tail.subarray(needle.length, needle.length + maxLabelLength + 1);
         const end = label.indexOf(newline);
@@ -98,6 +110,8 @@ export interface ShellEvents {
    * that it no longer counts towards the size limit.
    */
   stdoutAvailable?(take: () => Buffer): void;
+  /** Called with each part of the output between the delimiter lines, in order with {@link mark}. */
+  output?(stream: OutputStreamName, chunk: Buffer): void;
   /** Returns the size limit, in bytes, for stdout and stderr combined until the next delimiter. */
   maxBytes(): number;
   /** Called after a chunk of output has arrived on a stream. */

@@ -13,6 +13,7 @@ import type { SshLoginSettings } from "../login/login.ts";
 import { type CommandResult, maxResponseBytes, type RunCommandRequest } from "../session.ts";
 import { feedStdin, getInputSize } from "./feed-stdin.ts";
 import type { ShellEvents } from "./output-marker-reader.ts";
+import { OutputTap } from "./output-tap.ts";
 import { createResultCollector } from "./result-collector.ts";
 import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
@@ -52,6 +53,8 @@ export interface RunCommandOptions {
   readonly fence?: HostFence | undefined;
   /** Returns the shell that was started ahead of the command, if there is a usable one. */
   claimShell?(events: ShellEvents): Promise<Shell | undefined> | undefined;
+  /** Ends the command on the host, after the request's signal has been aborted. */
+  stop?(): Promise<unknown>;
   /** Called once with a function that stops waiting for the command and fails it with the given error. */
   onClose?(close: (error: HostError) => void): void;
 }
@@ -83,6 +86,12 @@ export async function runCommand(
   let stopFeeding: (() => void) | undefined;
   let isOver = false;
   let isTruncated = false;
+  let exitStatus: number | undefined;
+  let stopping: Promise<unknown> | undefined;
+  const stop = (): void => {
+    // If the request fails, the connection is lost or closed, which the command reports too.
+    stopping = options.stop?.().catch(() => undefined);
+  };
   // Two truncated streams stay below this limit, so only a host that forges markers can still exceed it.
   const maxBufferedBytes = request.truncatesOutput ? 3 * maxResponseBytes : maxResponseBytes;
 
@@ -91,6 +100,8 @@ export async function runCommand(
     started() {
       clearTimeout(timer);
       beganAt = performance.now();
+      if (request.signal?.aborted) stop();
+      else request.signal?.addEventListener("abort", stop);
       // The shell has read the whole request, so any further input goes to the command.
       // Built-in scripts discard a partial upload, whereas a user's command could act on truncated input.
       const check = options.environment === "facts" ? assertLease : undefined;
@@ -106,8 +117,18 @@ export async function runCommand(
       else outcome.resolve(terminal ? { ...result, merged: true } : result);
     },
   });
-  const stream =
-    request.consumeStdout && createStdoutStream(request.consumeStdout, results.mark, outcome.reject);
+  const tap =
+    request.onChunk &&
+    new OutputTap(request.onChunk, (isPaused) => {
+      shell.setPaused(isPaused);
+      // The wait for the remaining output must not expire while that output is not being read.
+      if (exitStatus !== undefined) events.exited!(exitStatus);
+    });
+  const onMark: ShellEvents["mark"] = (name, content, label) => {
+    tap?.mark(name, label);
+    results.mark(name, content, label);
+  };
+  const stream = request.consumeStdout && createStdoutStream(request.consumeStdout, onMark, outcome.reject);
   const withoutMarks = (status: number): void =>
     outcome.resolve(
       extractFailureCause({
@@ -118,13 +139,15 @@ export async function runCommand(
     );
 
   const events: ShellEvents = {
-    mark: results.mark,
+    mark: onMark,
     ...stream?.events,
+    output: (name, chunk) => tap?.push(name, chunk),
     maxBytes: () => maxBufferedBytes - results.bufferedBytes(),
     flooded: () => outcome.reject(outputLimitError(login, request.isBuiltIn === true)),
     printed(stream) {
       if (beganAt === undefined) return;
-      if (request.truncatesOutput && shell.truncate(stream, maxResponseBytes)) isTruncated = true;
+      const { truncatesOutput, maxStreamBytes = maxResponseBytes } = request;
+      if (truncatesOutput && shell.truncate(stream, maxStreamBytes)) isTruncated = true;
       if (shell.rest(stream, 1).length > 0) request.onOutput?.((maxBytes) => shell.rest(stream, maxBytes));
     },
     exited(status) {
@@ -132,6 +155,8 @@ export async function runCommand(
       if (isOver) return;
       const patienceMs = toTimerDelay(login.connectTimeout);
       clearTimeout(timer);
+      exitStatus = status;
+      if (tap?.isPaused) return;
       // A shell that exits with 0 has printed its markers, but its status can overtake them on a busy connection.
       if (status === 0) {
         const isTracked = request.work !== undefined;
@@ -141,9 +166,10 @@ export async function runCommand(
         );
         return;
       }
-      const end = performance.now() + patienceMs;
+      const start = performance.now();
+      const end = start + patienceMs;
       const whenQuiet = (): void => {
-        const quiet = performance.now() - shell.lastActivity();
+        const quiet = performance.now() - Math.max(start, shell.lastActivity());
         if (quiet >= quietPeriodMs || performance.now() > end) withoutMarks(status);
         else timer = setTimeout(whenQuiet, quietPeriodMs - quiet);
       };
@@ -168,9 +194,9 @@ export async function runCommand(
     () => outcome.reject(notStartedError(login)),
     toTimerDelay(login.connectTimeout) + transferMsPerByte * text.length,
   );
-  const loss = fence?.findLoss();
-  if (loss === undefined) shell.write(text);
-  else outcome.reject(loss);
+  const obstacle = request.signal?.aborted ? interruptedError(login) : fence?.findLoss();
+  if (obstacle === undefined) shell.write(text);
+  else outcome.reject(obstacle);
   try {
     const result = await outcome.promise;
     const refusal = changeFence?.findRefusal(result);
@@ -181,9 +207,12 @@ export async function runCommand(
     clearTimeout(timer);
     stopFeeding?.();
     stream?.stop();
+    tap?.stop();
+    request.signal?.removeEventListener("abort", stop);
     // Give the remote shell time to exit before closing the channel, because sshd counts the channel towards
     // `MaxSessions` until the shell exits.
     closeTimer = setTimeout(() => shell.close(), quietPeriodMs).unref();
+    if (stopping !== undefined) await stopping;
   }
 }
 
@@ -202,6 +231,7 @@ export async function runInReservedShell(
   const slow = {
     timeout: limit > 0 ? limit + graceSeconds : 0,
     onOutput: request.onOutput,
+    onChunk: request.onChunk,
     onStart() {
       beganAt = performance.now();
     },
@@ -249,6 +279,9 @@ function outputLimitError({ host }: SshLoginSettings, isBuiltIn: boolean): HostE
     "Conn3x stopped reading the output, but the command may still be running. Redirect its output to a file.";
   return excessOutputError(host, `The command on ${host} printed more than ${limitText}`, advice);
 }
+
+const interruptedError = ({ host }: SshLoginSettings): HostError =>
+  new HostError("closed", host, `The run was interrupted before the command started on ${host}`);
 
 function commandTimeoutError(login: SshLoginSettings, limit: number): HostError {
   const message = `The command on ${login.host} took longer than ${limit} s and was stopped`;

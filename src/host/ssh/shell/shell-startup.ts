@@ -132,7 +132,13 @@ export function createShellStartup(settings: ShellStartupSettings, events: Shell
   const streamOf = (stream: OutputStreamName, label: string): OutputStreamName =>
     terminal && (/^-e\d+$/.test(label) || (label === "-s" && executed.stdout)) ? "stderr" : stream;
   const reader = (stream: OutputStreamName) =>
-    createMarkReader(token, (content, label) => onMark(streamOf(stream, label), content, label));
+    createMarkReader(
+      token,
+      (content, label) => onMark(streamOf(stream, label), content, label),
+      (chunk) => {
+        if (executed[stream]) events.output?.(stream, chunk);
+      },
+    );
   const readers = { stdout: reader("stdout"), stderr: reader("stderr") };
 
   const onData = (stream: OutputStreamName, chunk: Buffer): void => {

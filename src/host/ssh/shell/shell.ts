@@ -23,6 +23,8 @@ export interface Shell {
   write(data: string | Buffer): void;
   /** Resolves when the write buffer has room for more data. */
   drained(): Promise<void>;
+  /** Stops or continues reading the shell's output. */
+  setPaused(isPaused: boolean): void;
   /** Closes the shell's standard input. */
   end(): void;
   close(): void;
@@ -95,6 +97,7 @@ export async function openShell(
       unsentPrologue = "";
     },
     drained: async () => channel.drained?.(),
+    setPaused: (isPaused) => channel.setPaused?.(isPaused),
     end: () => channel.end(),
     close() {
       startup.leave();

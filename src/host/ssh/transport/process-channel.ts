@@ -89,6 +89,9 @@ export function createProcessChannel(
         child.stdin.on("drain", done).on("close", done);
       });
     },
+    setPaused(isPaused) {
+      for (const output of [child.stdout, child.stderr]) output[isPaused ? "pause" : "resume"]();
+    },
     end() {
       if (usable()) child.stdin.end();
     },

@@ -184,6 +184,9 @@ export function wrapStream(
         await waitForDrain(full, stream);
       }
     },
+    setPaused(isPaused) {
+      for (const output of [stream, stream.stderr]) output[isPaused ? "pause" : "resume"]();
+    },
     end() {
       if (usable()) attempt(() => stream.end());
     },

@@ -88,6 +88,8 @@ export interface Channel {
    * any amount of data immediately.
    */
   drained?(): Promise<void>;
+  /** Stops or continues reading the command's output. The command blocks once the buffers in between are full. */
+  setPaused?(isPaused: boolean): void;
   /** Closes the command's standard input after the queued data has been written. */
   end(): void;
   /** Closes the channel immediately, without reporting the `closed` event. */
