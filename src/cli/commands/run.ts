@@ -60,13 +60,15 @@ async function runInBatches(
     async run(target, session) {
       session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: adHocStep }));
       const reading = session.query(printFreeze, { purpose: "check for a freeze" }).catch(() => undefined);
+      const startedAt = performance.now();
       const request = { script: args.join(" "), signal, ...(stdin && { stdin }) };
       const { status, stdout, stderr } = await (isJson
         ? session.run(request)
         : runWithLiveOutput(session, request, new LiveOutput(target.host, terminal)));
+      const duration = Math.round(performance.now() - startedAt);
       const freeze = parseFreeze((await reading)?.stdout.toString("utf8") ?? "");
       if (freeze !== undefined) report([{ ...frozenHostWarning(target.host, freeze), host: target.host }]);
-      outputs.set(target, { ...createEmptyOutput(target), status, stdout, stderr });
+      outputs.set(target, { ...createEmptyOutput(target), status, stdout, stderr, duration });
     },
     finished: finish,
   };

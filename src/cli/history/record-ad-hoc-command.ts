@@ -52,8 +52,11 @@ function hideArguments({ commandLine, args }: CommandContext): readonly string[]
   ];
 }
 
-function toChange({ host, status, mayHaveBegun, skipped }: HostOutput, isFinished: boolean): RecordedChange {
-  const change = { step: adHocStep, host, action: "run" };
+function toChange(
+  { host, status, mayHaveBegun, skipped, duration }: HostOutput,
+  isFinished: boolean,
+): RecordedChange {
+  const change = { step: adHocStep, host, action: "run", duration };
   if (status === 0) return { ...change, result: "succeeded" };
   if (status !== undefined)
     return { ...change, result: "failed", error: `The command failed with exit status ${status}` };

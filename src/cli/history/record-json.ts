@@ -37,7 +37,7 @@ function expandRecord({ summary, changes }: RunRecord): object {
       reasons: reasons.map(({ kind, settings, dependencies }) => ({ kind, settings, dependencies })),
       moved_from: movedFrom,
     };
-    return (hosts.length === 0 ? [null] : hosts).map((host) => ({
+    return (hosts.length === 0 ? [null] : hosts).map((host, i) => ({
       host,
       step,
       type,
@@ -47,6 +47,7 @@ function expandRecord({ summary, changes }: RunRecord): object {
       action,
       ...explanation,
       result,
+      duration_ms: group.durations?.[i] ?? undefined,
       error,
       freeze,
     }));

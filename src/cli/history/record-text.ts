@@ -54,11 +54,24 @@ function renderChanges(changes: readonly ChangeGroup[], isExpanded: boolean): st
   const list = (names: readonly string[] = []) =>
     (isExpanded ? names.join(", ") : formatNameList(names)) || "-";
   const rows = changes.flatMap((group) => {
-    const cells = [group.step, list(group.hosts), list(group.paths), group.action, group.result];
+    const cells = [
+      group.step,
+      list(group.hosts),
+      list(group.paths),
+      group.action,
+      group.result,
+      formatLongest(group),
+    ];
     const [first = "", ...more] = listExplanations(group, isExpanded);
     return [[...cells, first], ...more.map((line) => [...cells.map(() => ""), line])];
   });
-  return renderTable([["STEP", "HOSTS", "PATHS", "ACTION", "RESULT", "REASON"], ...rows]);
+  return renderTable([["STEP", "HOSTS", "PATHS", "ACTION", "RESULT", "TIME", "REASON"], ...rows]);
+}
+
+/** Returns the time of a change on its slowest host. */
+function formatLongest({ durations = [] }: ChangeGroup): string {
+  const known = durations.filter((duration) => duration !== null);
+  return known.length === 0 ? "-" : formatElapsed(known.reduce((a, b) => Math.max(a, b)));
 }
 
 const approvalTexts: Readonly<Record<RunSummary["approval"], string>> = {

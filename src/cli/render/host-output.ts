@@ -20,6 +20,8 @@ export interface HostOutput {
   readonly skipped?: boolean;
   /** Whether the command was not started because more hosts had failed than `-max-failures` allows. */
   readonly cancelled?: boolean;
+  /** The milliseconds until the exit status arrived, including the login. */
+  readonly duration?: number;
   readonly stdout: Buffer;
   readonly stderr: Buffer;
 }

@@ -132,6 +132,7 @@ export function* listAppliedChanges(
       ...describeChange(change),
       ...(events.reports.has(change.address) && { details: events.reports.get(change.address) }),
       copies: events.getCopies(change)?.map((copy) => ({ ...copy, host: change.host })),
+      duration: events.getDuration(change),
       action,
       result: isHalfReplaced && !hasRun ? "failed" : result,
       error,

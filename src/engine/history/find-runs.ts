@@ -149,6 +149,11 @@ function createChangeMatcher({ hosts, steps }: ChangeFilter): ChangeMatcher {
         .map((group) => ({
           ...group,
           hosts: group.hosts.filter(matchesHost),
+          ...(group.durations && {
+            durations: group.durations.filter(
+              (_, i) => i >= group.hosts.length || matchesHost(group.hosts[i]!),
+            ),
+          }),
           ...(group.copies && {
             copies: group.copies.filter(({ host }) => host === undefined || matchesHost(host)),
           }),

@@ -117,6 +117,11 @@ const changeGroupSchema = v.object({
       v.object({ host: v.optional(v.string()), id: v.string(), path: v.string(), directory: v.string() }),
     ),
   ),
+  /**
+   * The milliseconds that the change took on each of `hosts`, null or missing where it has not ended. A group without
+   * hosts has one entry. They do not split a group. Older records, and changes that take no time on a host, have no list.
+   */
+  durations: v.optional(listOf(v.nullable(count))),
   /** A verb, such as `create`, `update`, `delete` or `run`. */
   action: v.string(),
   reasons: v.optional(listOf(reasonSchema)),
@@ -134,7 +139,10 @@ const changeGroupSchema = v.object({
 });
 
 /** The change of one step on one host. */
-export type RecordedChange = Omit<ChangeGroup, "hosts"> & { readonly host?: string | undefined };
+export type RecordedChange = Omit<ChangeGroup, "hosts" | "durations"> & {
+  readonly host?: string | undefined;
+  readonly duration?: number | undefined;
+};
 
 /** The hosts of a drift check, including those without findings. */
 export type CheckCoverage = Infer<typeof coverageSchema>;

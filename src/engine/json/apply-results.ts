@@ -54,8 +54,14 @@ export class ApplyEventRecorder {
   /** The titles in the report of each instance that has one, keyed by address. */
   readonly reports = new Map<string, readonly string[]>();
   readonly #copies = new Map<string, FileCopy[]>();
+  /** The time that the operations of each instance took, in whole milliseconds. */
+  readonly #durations = new Map<string, number>();
 
   event(event: Event): void {
+    if (isResultEvent(event)) {
+      const { address } = event.subject;
+      this.#durations.set(address, (this.#durations.get(address) ?? 0) + Math.round(event.elapsed));
+    }
     if (isResultEvent(event))
       for (const copy of event.copies ?? []) this.#copies.getOrInsert(event.subject.address, []).push(copy);
     if (isResultEvent(event) && event.report?.length)
@@ -82,6 +88,11 @@ export class ApplyEventRecorder {
   getCopies({ address, deposed }: PlannedChange): readonly FileCopy[] | undefined {
     // A deposed object shares the address of its instance, whose change lists the copies of both.
     return deposed === undefined ? this.#copies.get(address) : undefined;
+  }
+
+  /** Returns the milliseconds that a change has taken, with both halves of a replacement, or undefined if it has not ended. */
+  getDuration({ address, deposed }: PlannedChange): number | undefined {
+    return deposed === undefined ? this.#durations.get(address) : undefined;
   }
 
   /** Returns the status of a change while the apply is still running, or undefined if the change has not finished. */

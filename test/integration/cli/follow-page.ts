@@ -69,7 +69,7 @@ export async function followPage(
  * lengths.
  */
 const normalizeOutput = (text: string): string =>
-  text.replace(/after [\d.m]+s/g, "after 0.0s").replace(/(?<=\S)(?: {2,}|\n {6}(?=[a-z]))/g, "  ");
+  text.replace(/(?<=after | {2})\d[\d.m]*s\b/g, "0.0s").replace(/(?<=\S)(?: {2,}|\n {6}(?=[a-z]))/g, "  ");
 
 interface TranscriptCommand {
   readonly command: string;
