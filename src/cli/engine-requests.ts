@@ -19,6 +19,7 @@ import type {
   PlanModeOption,
   runOnceOn,
   StateOption,
+  streamOutput,
   TargetingOption,
 } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
@@ -114,6 +115,23 @@ export function checkDriftOnlyOption(
   if (engine.capabilities.selectsRepairs && configuration.fleet === undefined) return undefined;
   return conflict(
     'requires the embedded engine, and a configuration without a fleet block. Instead, run "conn3x drift", and apply to the drifted hosts with -limit.',
+  );
+}
+
+export const streamsOutput = (options: ParsedOptions<BooleanOptionSpec<"refresh">>): boolean =>
+  options.declaring<typeof streamOutput>("stream")?.flag("stream") === true;
+
+/** Rejects `-stream` if another process would run the steps, or if not all secrets would be known. */
+export function checkStreamOption(
+  { options, engine }: Pick<CommandContext<BooleanOptionSpec<"refresh">>, "options" | "engine">,
+  { configuration }: Project,
+): Diagnostic | undefined {
+  if (!streamsOutput(options)) return undefined;
+  if (engine.capabilities.streamsOutput && configuration.fleet === undefined) return undefined;
+  return errorDiagnostic(
+    "conflicting-options",
+    "Conflicting options",
+    "The -stream option requires the embedded engine, and a configuration without a fleet block. Remove it. A failed step still shows the end of its output.",
   );
 }
 

@@ -34,6 +34,7 @@ import {
   showSensitive,
   state,
   stateEngine,
+  streamOutput,
   variableOptions,
 } from "./command-line/shared-options.ts";
 import { unmanagedOptions } from "./command-line/unmanaged-options.ts";
@@ -97,6 +98,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       autoApprove,
       allowOutdated,
       confirmCanary,
+      streamOutput,
       includeFrozen,
       reason,
     ],
@@ -107,7 +109,15 @@ export const hostCommands: readonly CommandDefinition[] = [
     summary: "Destroy the managed objects on the hosts",
     description:
       'By default, objects that existed before Conn3x managed them stay on the hosts. Objects with on_remove = "keep" also stay.',
-    options: [...runOptions, ...analyzerOptions, autoApprove, confirmCanary, includeFrozen, reason],
+    options: [
+      ...runOptions,
+      ...analyzerOptions,
+      autoApprove,
+      confirmCanary,
+      streamOutput,
+      includeFrozen,
+      reason,
+    ],
     load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({
@@ -146,6 +156,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       keepGoing,
       ...analyzerOptions,
       flag("dry-run", "Show the plan without running the procedure"),
+      streamOutput,
       autoApprove,
       includeFrozen,
       reason,

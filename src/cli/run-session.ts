@@ -34,9 +34,11 @@ import { selectProcedure } from "./configuration/procedures.ts";
 import {
   checkCanaryOption,
   checkDriftOnlyOption,
+  checkStreamOption,
   getFleetOptions,
   getLockTimeout,
   getSelectionNames,
+  streamsOutput,
   toProject,
 } from "./engine-requests.ts";
 import { describeRun, locateHistory } from "./history/describe-run.ts";
@@ -170,7 +172,10 @@ async function planWithSessions(
   const { options, engine } = context;
   const { configuration, variables, root } = project;
   const { terminal, report, events } = view;
-  const problem = checkCanaryOption(options, project) ?? checkDriftOnlyOption(context, project);
+  const problem =
+    checkCanaryOption(options, project) ??
+    checkDriftOnlyOption(context, project) ??
+    checkStreamOption(context, project);
   const opened = problem
     ? { problem }
     : await preparePoolOptions({ options, engine, terminal }, project, report);
@@ -180,7 +185,8 @@ async function planWithSessions(
   }
   const projectId = await engine.projectId(project);
   const pool = { ...opened.pool, ...(projectId !== undefined && { project: projectId }) };
-  return withSessions({ terminal, report, pool }, async (connections) => {
+  const onStepOutput = streamsOutput(options) ? view.output : undefined;
+  return withSessions({ terminal, report, pool, onStepOutput }, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
     // A procedure's configuration omits the circuits, but its commands can print the secrets that they deployed.
     if (root !== undefined && configuration.fleet === undefined)

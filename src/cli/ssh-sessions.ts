@@ -28,16 +28,17 @@ export interface CommandSshSessionOptions {
   report(diagnostics: readonly Diagnostic[]): void;
   /** Additional options for the session pool, such as prompted secrets and logging. */
   readonly pool?: SessionPoolOptions;
+  readonly onStepOutput?: HostConnections["onStepOutput"];
 }
 
 /** Creates a session pool and a provider, calls `callback`, and closes both afterwards, even if `callback` throws. */
 export async function withSessions<T>(
-  { terminal, report, pool = {} }: CommandSshSessionOptions,
+  { terminal, report, pool = {}, onStepOutput }: CommandSshSessionOptions,
   callback: (open: CommandSshSessions) => Promise<T>,
 ): Promise<T> {
   const sessions = createSessionPool({ ...createWarningHandler(report), ...pool });
   const unmasking = terminal.showsSensitive ? "requested" : "available";
-  const provider = createProvider({ sessions, unmasking });
+  const provider = createProvider({ sessions, unmasking, onStepOutput });
   const forceStop = new AbortController();
   const interrupts = listenForInterrupts(terminal, async () => {
     forceStop.abort();
@@ -58,6 +59,7 @@ export async function withSessions<T>(
       sessions,
       provider,
       unmasking,
+      onStepOutput,
       interrupts,
       runId: sessions.attribution.id,
       signal,

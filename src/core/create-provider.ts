@@ -54,6 +54,7 @@ import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { maskRequest } from "./hosts/mask-request.ts";
 import { createSecretMasker, type Unmasking } from "./hosts/secret-masker.ts";
+import type { StepOutputListener } from "./hosts/step-output.ts";
 import { withTargetFailures } from "./hosts/target-failures.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
@@ -129,6 +130,8 @@ export interface ProviderOptions {
   readonly listApprovedChanges?: ApprovedChangeLookup;
   /** Defaults to `available` with the embedded engine, and to `unsupported` otherwise. */
   readonly unmasking?: Unmasking;
+  /** Receives the whole output of commands and package managers during an apply. */
+  readonly onStepOutput?: StepOutputListener | undefined;
 }
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
@@ -141,6 +144,7 @@ export function createProvider({
   describeRun = () => ({}),
   listApprovedChanges,
   unmasking = engine === "embedded" ? "available" : "unsupported",
+  onStepOutput,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -190,7 +194,7 @@ export function createProvider({
    * progress, and a function that must receive the response.
    */
   const prepareApply = (request: ApplyRequest) => {
-    const { type, planned, prior, config, sensitivePaths, onProgress } = request;
+    const { type, planned, prior, config, sensitivePaths, onProgress, instance } = request;
     // Write-only values appear only in the configuration.
     const inputs = [[isNull(planned) ? prior : planned, sensitivePaths], [config]] as const;
     const masks = maskRequest(secrets, getKind(type).schema, inputs);
@@ -218,6 +222,7 @@ export function createProvider({
     const prepared: ApplyRequest = {
       ...request,
       ...(onProgress && { onProgress: masks.progress(onProgress) }),
+      ...(onStepOutput && instance && { openOutput: masks.output((lines) => onStepOutput(instance, lines)) }),
       onCopyReport: (report) => void copyReports.push(report),
     };
     return { prepared, finish };

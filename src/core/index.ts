@@ -179,3 +179,4 @@ export { findUnchangedSettings, recordAppliedInputs } from "./stored/applied-inp
 export { createSlowHasher } from "./stored/secret-hash.ts";
 export { findUnmarkedSecret } from "./stored/sensitive-settings.ts";
 export { mayHaveFinalRun } from "./handlers/final-runs.ts";
+export type { StepOutputListener } from "./hosts/step-output.ts";

@@ -29,6 +29,7 @@ import type { Value } from "../values/value.ts";
 import type { AppliedInstance, ApplyMemory } from "./apply/apply-memory.ts";
 import type { EphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import type { StoredGroups } from "./host-lifecycle/stored-groups.ts";
+import type { CommandOutputSink } from "./hosts/step-output.ts";
 import type { IdentitySchema } from "./import/resource-identity.ts";
 
 /** The progress of a running step: its uploaded bytes, or its latest output line, which is masked, shortened and safe to print. */
@@ -354,6 +355,8 @@ export interface ApplyRequest {
    * called for a sensitive step.
    */
   readonly onProgress?: (progress: StepProgress) => void;
+  /** Returns the destination for the whole output of a command. The provider sets it if it has a listener for output. */
+  readonly openOutput?: (isHidden: boolean) => CommandOutputSink;
   /** Receives the result of each attempt to copy a file. The provider sets it, and adds the results to the response. */
   readonly onCopyReport?: (report: CopyReport) => void;
   /**

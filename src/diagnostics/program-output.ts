@@ -113,16 +113,24 @@ function maskLines(
   const output = parts.join("\n");
   const quoted = createStringMasker(mask, 1);
   recorded.forEach(quoted.add);
+  const spans = [...findOutputSecrets(output, secrets, redactor), ...quoted.find(output)];
+  const masked = maskSpans(output, splitAtLineBreaks(output, spans), mask).split("\n");
+  return new Map(lines.map((line, i) => [line, masked[i]!]));
+}
+
+/** Returns the positions of the known secrets, their fragments and other credentials in the output of a program. */
+export function findOutputSecrets(
+  output: string,
+  secrets: OutputSecrets,
+  redactor: Redactor,
+): readonly TextSpan[] {
   const passwords = listRegisteredSecrets().filter(isPasswordLike);
-  const spans = [
+  return [
     ...redactor.find(output),
     ...findCredentials(output),
     ...(passwords.length > 0 ? findFragments(output, passwords, isRandomFragment) : []),
     ...findSecretParts(output, secrets),
-    ...quoted.find(output),
   ];
-  const masked = maskSpans(output, splitAtLineBreaks(output, spans), mask).split("\n");
-  return new Map(lines.map((line, i) => [line, masked[i]!]));
 }
 
 /** Checks whether a line may contain a secret that cannot be masked. */

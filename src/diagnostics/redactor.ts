@@ -98,7 +98,30 @@ function findInterrupted(text: string, find: Redactor["find"]): readonly TextSpa
   const joined = text.replace(insertion, "");
   const spans = joined === text ? [] : find(joined);
   if (spans.length === 0) return spans;
-  const kept = text.replace(insertion, ({ length }) => "\n".repeat(length));
-  const offsets = Array.from(kept.matchAll(/[^\n]/g), ({ index }) => index);
+  const offsets = listKeptOffsets(text);
   return spans.map(([start, end]) => [offsets[start]!, offsets[end - 1]! + 1]);
+}
+
+/** Returns the offset of each character that is not part of an insertion. */
+function listKeptOffsets(text: string): readonly number[] {
+  const kept = text.replace(insertion, ({ length }) => "\n".repeat(length));
+  return Array.from(kept.matchAll(/[^\n]/g), ({ index }) => index);
+}
+
+/**
+ * Returns the offset of a secret that may continue after the end of a text, if there is one. Most texts end with the first
+ * characters of some secret by chance, so a shorter start counts only if the secret has a line break in the same place.
+ */
+export function findUnfinishedSecret(text: string, { find }: Redactor): number | undefined {
+  const findStart = (searched: string, minLength: number): number | undefined => {
+    const listStarts = (isCut: boolean) =>
+      new Set(find(searched, isCut).flatMap(([start, end]) => (end === searched.length ? start : [])));
+    const starts = [...listStarts(true)].filter((start) => searched.length - start >= minLength);
+    if (starts.length === 0) return undefined;
+    const complete = listStarts(false);
+    return starts.sort((a, b) => a - b).find((start) => !complete.has(start));
+  };
+  const direct = findStart(text, text.endsWith("\n") ? 2 : defaultMinMaskLength);
+  const joined = findStart(text.replace(insertion, ""), defaultMinMaskLength);
+  return joined === undefined ? direct : Math.min(direct ?? Infinity, listKeptOffsets(text)[joined]!);
 }

@@ -3,7 +3,7 @@
  */
 
 import type { Configuration } from "../compiler/index.ts";
-import type { Provider } from "../core/index.ts";
+import type { Provider, StepOutputListener } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SessionPool, SessionPoolOptions } from "../host/ssh/index.ts";
 import type { UnmanagedCheckRequest } from "../survey/report/host-findings.ts";
@@ -127,6 +127,8 @@ export interface EngineCapabilities {
   readonly reportsSensitiveValues: boolean;
   /** Whether the engine supports `-drift-only`. Defaults to false. */
   readonly selectsRepairs?: boolean;
+  /** Whether the engine supports `-stream`. Defaults to false. */
+  readonly streamsOutput?: boolean;
 }
 
 /** A `-var` or `-var-file` option. */
@@ -160,6 +162,8 @@ export interface HostConnections {
   readonly provider: Provider;
   /** The state of `-show-sensitive`, for any further provider that the run creates. Defaults to `available`. */
   readonly unmasking?: "requested" | "available";
+  /** The listener of `-stream`, for any further provider that the run creates. */
+  readonly onStepOutput?: StepOutputListener | undefined;
   /** Fires on the first Ctrl-C. Running operations are allowed to finish, but no new ones start. */
   readonly signal?: AbortSignal;
   /** Fires on the second Ctrl-C. Running operations are abandoned. */

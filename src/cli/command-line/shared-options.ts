@@ -337,6 +337,8 @@ export const confirmCanary = flag(
 
 export const includeFrozen = flag("include-frozen", "Also change the hosts that are frozen");
 
+export const streamOutput = flag("stream", "Print the output of commands and package managers as it arrives");
+
 export const allowOutdated = flag(
   "allow-outdated",
   "With -auto-approve, apply even if this checkout lacks changes that were applied",

@@ -2,6 +2,7 @@
 import type { StepProgress } from "../../core/index.ts";
 import type { Event, EventSubject } from "../../engine/index.ts";
 import { plainJson, type reasonData } from "../../engine/json/index.ts";
+import type { StepIdentity } from "../../values/step-name.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { formatStepProgress } from "../render/progress.ts";
 import { getResourceFields, type JsonLineFormatter } from "./ui-line.ts";
@@ -13,6 +14,8 @@ export interface JsonEventFormatter {
   event(event: Event): string | undefined;
   /** Formats the progress line of a running operation. `elapsed` is in milliseconds. */
   progress(subject: EventSubject, action: ApplyAction, elapsed: number, latest?: StepProgress): string;
+  /** Formats whole lines of a step's output, with one JSON line for each. */
+  output(instance: StepIdentity, lines: string): string;
 }
 
 /**
@@ -82,6 +85,12 @@ export function createEventLines(
         case "diagnostic":
           return undefined;
       }
+    },
+    output({ address, host, circuit, member }, lines) {
+      const resource = getResourceFields({ address, host, circuit, member }, urnOf);
+      const format = (output: string): string =>
+        line("info", `${address}: ${output}`, "apply_output", { hook: plainJson({ resource, output }) });
+      return lines.split(/\r?\n/).slice(0, -1).map(format).join("");
     },
     progress(subject, action, elapsed, latest) {
       const elapsed_seconds = getElapsedSeconds({ elapsed });

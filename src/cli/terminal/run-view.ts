@@ -1,6 +1,6 @@
 /** @module Displays a run as human-readable text or as JSON lines. */
 
-import { version } from "../../core/index.ts";
+import { type StepOutputListener, version } from "../../core/index.ts";
 import { revealDetail } from "../../diagnostics/diagnostic.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
@@ -11,14 +11,17 @@ import {
   revealOutputs,
 } from "../../engine/index.ts";
 import { ApplyEventRecorder } from "../../engine/json/index.ts";
+import { displayName } from "../../values/step-name.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext } from "../command.ts";
 import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
 import type { PlanDisplayOption } from "../command-line/shared-options.ts";
 import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
+import { formatLiveLines } from "../render/live-lines.ts";
 import { renderPlan } from "../render/plan.ts";
 import { applyReport, planReport } from "../render/report.ts";
+import { renderSlowestSteps } from "../render/slowest-steps.ts";
 import { outputText } from "../render/state.ts";
 import { listWeakeningWarnings } from "../render/weakening-warnings.ts";
 import { createReporter, type DeduplicatingDiagnosticReporter } from "./diagnostic-reporter.ts";
@@ -30,6 +33,8 @@ import type { Terminal } from "./terminal.ts";
 
 export interface RunOutputView {
   readonly events: EventSink;
+  /** Prints the output of a step, for `-stream`. */
+  readonly output: StepOutputListener;
   readonly report: DeduplicatingDiagnosticReporter;
   /** The terminal to use for other output while the view is open. */
   readonly terminal: Terminal;
@@ -64,6 +69,7 @@ function openTextView(
   const record = new ApplyEventRecorder();
   let reading = false;
   let needsBlankLine = false;
+  let applyStartedAt = 0;
   const print = (line: string | undefined): void => {
     if (line === undefined) return;
     // A blank line separates a progress line from the plan or a preceding diagnostic.
@@ -92,6 +98,12 @@ function openTextView(
         terminal.out("Reading the hosts...\n");
       }
     },
+    output(instance, lines) {
+      const name = getPlanFormat(options) === "resources" ? instance.address : displayName(instance);
+      terminal.out(`${needsBlankLine ? "\n" : ""}${formatLiveLines(name, lines, terminal.colors)}`);
+      needsBlankLine = false;
+      return terminal.drained();
+    },
     planned(plan, shown = plan) {
       publish(() => planReport(plan));
       terminal.out(
@@ -107,6 +119,7 @@ function openTextView(
     },
     startApply(plan) {
       needsBlankLine = true;
+      applyStartedAt = performance.now();
       live.setPlan(plan);
       log.startApply(plan);
     },
@@ -115,13 +128,15 @@ function openTextView(
       log.close();
       const results = record.results(plan, outcome);
       publish(() => applyReport(plan, outcome, results));
+      const elapsed = performance.now() - applyStartedAt;
       terminal.out(
-        renderOutcome(plan, outcome, {
-          ...terminal,
-          results,
-          format: getPlanFormat(options),
-          expand: options.flag("expand"),
-        }),
+        renderSlowestSteps(plan.changes, (change) => record.getDuration(change), elapsed) +
+          renderOutcome(plan, outcome, {
+            ...terminal,
+            results,
+            format: getPlanFormat(options),
+            expand: options.flag("expand"),
+          }),
       );
       const outputs = plain.showsSensitive ? revealOutputs(outcome.outputs) : outcome.outputs;
       // As in OpenTofu, outputs are not shown after a failure.
@@ -159,6 +174,10 @@ function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
       still.events(event);
       const line = lines.event(event);
       if (line !== undefined) terminal.json(line);
+    },
+    output(instance, text) {
+      terminal.json(lines.output(instance, text));
+      return terminal.drained();
     },
     planned(plan) {
       report(listWeakeningWarnings(plan));

@@ -37,7 +37,7 @@ export interface HostChange {
 /** Creates the progress of a request before its first operation. */
 export function createProgress(
   { stopping, engine }: ProviderContext,
-  { instance, onProgress }: ApplyRequest,
+  { instance, onProgress, openOutput }: ApplyRequest,
   hidesOutput: boolean,
 ): ChangeProgress {
   const warnings: Diagnostic[] = [];
@@ -50,6 +50,7 @@ export function createProgress(
     // `createProvider` masks the output before the caller receives it.
     onOutput: onProgress && ((output) => onProgress({ output })),
     onUpload: onProgress,
+    openOutput,
     warnings,
     note: (warning) => warnings.push(warning),
   };

@@ -260,7 +260,7 @@ function isConfiguredAgain({ prior }: DeletedHandler, { planned }: ApplyRequest)
 function toFinalRequest(
   { walk }: ProviderContext,
   { type, prior, sensitivePaths = [] }: DeletedHandler,
-  { login, instance, onProgress }: ApplyRequest,
+  { login, instance, onProgress, openOutput }: ApplyRequest,
 ): ApplyRequest {
   const runs = getRecords(walk).plans.get(getRevision(prior))?.runs ?? true;
   return {
@@ -274,5 +274,6 @@ function toFinalRequest(
     ...(login && { login }),
     ...(instance && { instance }),
     ...(onProgress && { onProgress }),
+    ...(openOutput && { openOutput }),
   };
 }

@@ -11,6 +11,7 @@ import type { ApplyRequest, ApplyResponse, DeferredError, PlanResponse } from ".
 import { getOutputSecrets } from "./output-secrets.ts";
 import { extractProgressLine } from "./progress-line.ts";
 import type { SecretMasker } from "./secret-masker.ts";
+import { createOutputSink, type LineListener } from "./step-output.ts";
 
 /** An object of a request or response, and the paths that are sensitive in addition to those in its schema. */
 type SensitiveObject = readonly [object: Value, paths?: readonly Path[] | undefined];
@@ -26,6 +27,8 @@ export interface RequestMask {
   response<R extends Messages>(response: R, result?: SensitiveObject): R;
   /** Wraps a listener so that it receives only masked lines of a command's output. */
   progress(listener: ProgressListener): ProgressListener;
+  /** Returns the function that passes the whole output of each command to a listener, in masked lines. */
+  output(listener: LineListener): NonNullable<ApplyRequest["openOutput"]>;
 }
 
 type ProgressListener = NonNullable<ApplyRequest["onProgress"]>;
@@ -47,6 +50,10 @@ export function maskRequest(
       if (result !== undefined) secrets.register(schema, result[0], result[1], true);
       return maskMessages(secrets, own, getSecrets, response);
     },
+    output: (listener) => (isHidden) =>
+      createOutputSink(listener, () =>
+        isHidden ? undefined : secrets.createStreamMasker(own, getSecrets()),
+      ),
     progress: (listener) => (progress) => {
       if (!("output" in progress)) return listener(progress);
       const mask = secrets.createOutputMask(own, progress.output);

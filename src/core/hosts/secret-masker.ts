@@ -8,6 +8,7 @@ import { listCredentials } from "../../diagnostics/find-credentials.ts";
 import { mask, maskOutput, type OutputSecrets } from "../../diagnostics/program-output.ts";
 import { createRedactor, type Redactor } from "../../diagnostics/redactor.ts";
 import { registerPublicResult, registerSecretSetting } from "../../diagnostics/result-masker.ts";
+import { StreamMasker } from "../../diagnostics/stream-masker.ts";
 import { UnmaskedDetail } from "../../diagnostics/unmasked-detail.ts";
 import type { SessionPool } from "../../host/ssh/index.ts";
 import { isEntries } from "../../values/compact-entries.ts";
@@ -55,6 +56,8 @@ export interface SecretMasker {
    * @param output the output, which is searched for the sensitive values of the whole configuration
    */
   createOutputMask(own: readonly string[], output: string): OutputMask | undefined;
+  /** Like {@link createOutputMask}, for the whole of one output stream. It masks the same parts as in a failure. */
+  createStreamMasker(own: readonly string[], secrets: OutputSecrets): StreamMasker | undefined;
 }
 
 /** Masks the secrets in a string. If `isCut` is true, the start of a secret at the end of the string is masked too. */
@@ -118,6 +121,10 @@ export function createSecretMasker(
       for (const text of [...own, ...findRegisteredSecrets([...own, output])])
         for (const part of [text, ...text.split(/[\r\n]+/)]) redactor.add(part);
       return (text, isCut) => maskLogins(redactor.conceal(text, isCut));
+    },
+    createStreamMasker(own, secrets) {
+      const redactor = createRequestRedactor(own);
+      return redactor.hasShortSecret() ? undefined : new StreamMasker(redactor, secrets);
     },
     register(schema, object, paths = [], isFresh = false) {
       const values: Value[] = [];

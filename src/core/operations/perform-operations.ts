@@ -34,23 +34,19 @@ import { concurrentGroups, groupIntoRequests, isConcurrent, isPipelined } from "
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
 import { inlineSmallFiles, openPipeline } from "./pipeline-operations.ts";
 import { type OperationPipelineOptions, type PutFileOptions, putFile, putNewFiles } from "./put-file.ts";
-import { withOutputSampling } from "./sample-output.ts";
 import { createUploadTracker } from "./upload-progress.ts";
 import { findTreeUpload, uploadTree } from "./upload-tree.ts";
 import { isOrderedWait, waitFor, waitForAll } from "./wait-for.ts";
+import { type OutputListeners, type OutputWatchOptions, watchOutput } from "./watch-output.ts";
 
 /** The options and progress counters for running the operations of one step. */
-export interface OperationRunState extends OperationProgress, PutFileOptions {
+export interface OperationRunState extends OperationProgress, PutFileOptions, OutputWatchOptions {
   /** The signal that is aborted when the run is interrupted, which ends any wait operation. */
   readonly stopping?: AbortSignal;
-  /** Whether to omit the host's output from logs and progress lines, because it may be sensitive. Defaults to false. */
-  readonly hidesOutput?: boolean;
   /** Receives warnings from operations that otherwise succeed, and the script that has printed the warning, if any. */
   readonly note?: (warning: Diagnostic, cause?: Operation) => void;
   /** A stable name for the resource instance, used to detect commands that an earlier run left running. */
   readonly instance?: string | undefined;
-  /** Receives the unmasked end of the output. */
-  readonly onOutput?: ((tail: string) => void) | undefined;
   /** Receives the progress of the step's uploads, at most once per second. */
   readonly onUpload?: UploadListener | undefined;
   /** The copies that the operations must make before they destroy a file. */
@@ -169,9 +165,9 @@ async function performOne(
       );
       return undefined;
     case "script": {
-      const running = withOutputSampling(operation, progress, (onOutput) =>
+      const running = watchOutput(operation, progress, (listeners) =>
         withPendingCopy(session, pendingCopies, operation, (prelude) =>
-          runScript(session, operation, hidesOutput, { ...queueing, prelude }, onOutput),
+          runScript(session, operation, hidesOutput, { ...queueing, prelude }, listeners),
         ),
       );
       const [outcome] = await Promise.allSettled([running]);
@@ -182,9 +178,9 @@ async function performOne(
     }
     case "command":
       progress.beganCommand = true;
-      return withOutputSampling(operation, progress, (onOutput) =>
+      return watchOutput(operation, progress, (listeners) =>
         withPendingCopy(session, pendingCopies, operation, (prelude) =>
-          runCommand(session, operation, progress, prelude, onOutput),
+          runCommand(session, operation, progress, prelude, listeners),
         ),
       ).then((response) => reportScriptWarnings(session, operation, progress, response));
     case "ansible":
@@ -240,7 +236,7 @@ async function runScript(
   operation: ScriptOperation,
   hidesOutput: boolean,
   { link, onUpload, prelude }: OperationPipelineOptions,
-  onOutput?: RunCommandRequest["onOutput"],
+  listeners?: OutputListeners,
 ): Promise<CommandResponse> {
   const { purpose, advice, endsConnection } = operation;
   const script = prelude === undefined ? operation.script : lines([prelude, operation.script]);
@@ -255,7 +251,7 @@ async function runScript(
           written,
           link,
           onUpload,
-          ...(onOutput && { onOutput }),
+          ...listeners,
         }));
     if (response.status !== 0) {
       throw operationFailure(
@@ -278,7 +274,7 @@ async function runCommand(
   operation: CommandOperation,
   progress: OperationRunState,
   prelude: Script | undefined,
-  onOutput: RunCommandRequest["onOutput"],
+  listeners: OutputListeners,
 ): Promise<CommandResponse> {
   const { hidesOutput = false, instance } = progress;
   const { purpose, subject, accept, shown } = operation;
@@ -288,7 +284,7 @@ async function runCommand(
     script: (prelude?.text ?? "") + operation.script,
     written,
     truncatesOutput: operation.truncatesOutput,
-    ...(onOutput && { onOutput }),
+    ...listeners,
   });
   if (accept.includes(response.status)) return response;
   if (killedStatuses.includes(response.status)) progress.mayHaveWorked = true;

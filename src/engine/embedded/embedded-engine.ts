@@ -75,6 +75,7 @@ export const embeddedEngine: Engine = {
     readsEnvironmentArguments: false,
     reportsSensitiveValues: true,
     selectsRepairs: true,
+    streamsOutput: true,
   },
 
   workspace: () => selectedWorkspace(process.env),
@@ -274,7 +275,12 @@ const unsupportedBlockWarning = ({ range, reason }: UnsupportedBlock): Diagnosti
 async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<RunAwaitingApply> {
   const { project, connections, selection, events, parallelism = defaultParallelism } = request;
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
-  const { provider, sessions, signal, forceSignal, unmasking = "available" } = connections;
+  const { provider, sessions, signal, forceSignal, unmasking = "available", onStepOutput } = connections;
+  const createFurtherProvider = () => {
+    const created = createProvider({ sessions, unmasking, onStepOutput });
+    if (project.root !== undefined) maskConfiguredSecrets({ ...project.root, provider: created });
+    return created;
+  };
   const options: RunOptions = {
     ...(saved === undefined
       ? await skipUnreachableHosts(project, selection, connections, refresh)
@@ -302,14 +308,13 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     procedureMaintenance: request.procedureMaintenance,
     ...(saved === undefined ? { events } : { saved, events: withoutReads(events) }),
     ...(signal !== undefined && { signal }),
-    cleanup: { createProvider: () => createProvider({ sessions, unmasking }), signal: forceSignal },
+    cleanup: { createProvider: createFurtherProvider, signal: forceSignal },
   };
   // A provider records the changes that it has planned, so each further attempt needs a new one.
   const unused = [provider];
   const nextProvider = () => {
-    const next = unused.pop() ?? createProvider({ sessions, unmasking });
+    const next = unused.pop() ?? createFurtherProvider();
     if (next === provider) return next;
-    if (project.root !== undefined) maskConfiguredSecrets({ ...project.root, provider: next });
     forceSignal?.addEventListener("abort", () => next.stop());
     return next;
   };

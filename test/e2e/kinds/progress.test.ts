@@ -95,6 +95,15 @@ ssh {\nuser = "deploy"\nprivate_key_file = "${lab.lab.keyFile}"\nagent = false\n
     );
   });
 
+  test("streams every line of the commands and the package manager with -stream", async () => {
+    const output = await applyUntil(
+      [/install.* \| Migrating the database$/m, /errors.* \| out$/m, /errors.* \| on stderr$/m],
+      ["-stream"],
+    );
+    expect(output.match(/ \| Unpacking x-hang/g)).toHaveLength(1);
+    expect(output).toMatch(/handler.* \| 10%␍20% with \(sensitive value\)$/m);
+  });
+
   test("shows the line in the live display after ten seconds", async () => {
     const output = await applyUntil([/\(\d+s\): Migrating the database/], [], true);
     expect(output).not.toMatch(/\(\d\.\ds\): /);
