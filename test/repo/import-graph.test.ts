@@ -39,7 +39,7 @@ const layers = parseTable({
   model: "values",
   revision: "model values values/schema diagnostics",
   resources:
-    "model values values/schema diagnostics platform/network lang/regexp host/shell host/login revision",
+    "model values values/schema diagnostics platform/network lang/regexp host/shell host/login revision platform/certificates.ts",
   compiler:
     "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory host/rollout revision resources",
   core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision

@@ -72,6 +72,7 @@ export const diagnosticCodes: readonly string[] = [
   "called-circuit-has-hosts",
   "carriage-returns-in-file",
   "carriage-returns-in-script",
+  "certificate-expiring",
   "change-postponed",
   "changes-not-in-backend",
   "changes-not-recorded",

@@ -30,11 +30,13 @@ import { findSession, type ProviderContext, toDiagnostic } from "../provider-con
 import { deferFacts, mustDeferFacts } from "../read/facts-after-waits.ts";
 import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
 import { planLiveRead } from "../read/plan-live-read.ts";
+import { readLocalTree } from "../read/scan-local-directory.ts";
 import { recordHandler } from "../restore/index.ts";
 import { updatePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { recordCompletedChange } from "./completed-changes.ts";
 import { decideAtOnce, decideChange } from "./decide-change.ts";
+import { checkCertificates } from "./expiring-certificates.ts";
 import { findInvalidatedAspect } from "./find-invalidated-aspect.ts";
 import { checkHeldNeeds } from "./held-needs.ts";
 import { checkPlan } from "./plan-check.ts";
@@ -105,6 +107,10 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     // The check has announced the instance by now, and waits for this call.
     endDecision?.();
     const [checkResult, removalResult] = await checking;
+    const tree = isNull(request.config)
+      ? undefined
+      : await readLocalTree(kind, request.config, context.localTrees);
+    const warnings = checkCertificates(kind, request, local, tree);
     const checks = { checkResult, removalResult, removalErrors: removal.errors };
     const response = await buildPlanResponse(
       context,
@@ -114,7 +120,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       checks,
     );
     recordCompletedChange(context, request, response);
-    return response;
+    return { ...response, diagnostics: [...response.diagnostics, ...warnings] };
   } catch (error) {
     return {
       planned: request.prior,
@@ -171,7 +177,7 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
   return {
     planned,
     decision,
-    diagnostics,
+    diagnostics: [...diagnostics, ...checkCertificates(kind, request)],
     requiresReplace: decision.requiresReplace,
     private: withShownRemovals(kind, priorPrivate, undefined),
     ...getSecretAdder(kind, planned, config),

@@ -6,6 +6,7 @@ import { getRegularFileSize, readRegular } from "../../platform/files/read-regul
 import type { LocalFile } from "../../resources/framework/local-file.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
 import { containsPrivateKey } from "../../values/secrets/private-keys.ts";
+import { findCertificate } from "./find-certificate.ts";
 import { hashFile } from "./hash-file.ts";
 import { describeSourceError } from "./scan-local-directory.ts";
 
@@ -21,8 +22,10 @@ export async function inspectLocalFile(path: string, onLargeFile?: () => void): 
     if (size > maxDiffBytes) return { state: "file", size, sha256: await hashFile(path) };
     const bytes = await readRegular(path);
     const sha256 = hash("sha256", bytes);
-    if (containsPrivateKey(bytes)) return { state: "file", size, sha256, hasPrivateKey: true };
-    return { state: "file", size, sha256, ...(isUtf8(bytes) && { text: bytes.toString("utf8") }) };
+    const certificate = findCertificate(bytes);
+    const file = { state: "file", size, sha256, ...(certificate && { certificate }) } as const;
+    if (containsPrivateKey(bytes)) return { ...file, hasPrivateKey: true };
+    return { ...file, ...(isUtf8(bytes) && { text: bytes.toString("utf8") }) };
   } catch (error) {
     return { state: "unreadable", why: describeSourceError(path, error) };
   }

@@ -7,6 +7,7 @@ import { type Dirent, lstatSync, readdirSync, readlinkSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
+import type { Certificate } from "../../platform/certificates.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { readSmallFileSync } from "../../platform/files/read-regular.ts";
 import { listFlaggedSettings, withDefaults } from "../../resources/framework/hook-requests.ts";
@@ -24,6 +25,7 @@ import { getFields } from "../../values/nested-values.ts";
 import { containsPrivateKey } from "../../values/secrets/private-keys.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { findCertificate } from "./find-certificate.ts";
 import { hashFile } from "./hash-file.ts";
 
 /** The scans of one plan, keyed by the directory and its exclusions. */
@@ -63,6 +65,7 @@ const minChunkedBytes = 32 * 1024;
 export async function scanDirectory({ path: root, exclude }: LocalTreeRequest): Promise<LocalTree> {
   const isExcluded = createExcludeMatcher(exclude);
   const entries = new Map<string, LocalEntry>();
+  const certificates = new Map<string, Certificate>();
   const buffer = Buffer.allocUnsafeSlow(minChunkedBytes);
   const visit = async (prefix: string): Promise<void> => {
     const directory = join(root, prefix);
@@ -74,7 +77,10 @@ export async function scanDirectory({ path: root, exclude }: LocalTreeRequest): 
     for (const child of children) {
       const name = prefix + child.name;
       if (isExcluded(name)) continue;
-      const entry = await readEntry(parent + child.name, child, buffer);
+      const entry = await readEntry(parent + child.name, child, buffer, (content) => {
+        const certificate = findCertificate(content);
+        if (certificate !== undefined) certificates.set(name, certificate);
+      });
       entries.set(name, entry);
       if (entries.size % entriesPerTurn === 0) await setImmediate();
       if (entry.type === "directory") await visit(`${name}/`);
@@ -82,7 +88,7 @@ export async function scanDirectory({ path: root, exclude }: LocalTreeRequest): 
   };
   try {
     await visit("");
-    return { entries };
+    return { entries, ...(certificates.size > 0 && { certificates }) };
   } catch (error) {
     return {
       problem: `Could not read ${(error as NodeJS.ErrnoException).path ?? root} on the controller: ${describeSourceError(root, error)}`,
@@ -93,14 +99,21 @@ export async function scanDirectory({ path: root, exclude }: LocalTreeRequest): 
 /**
  * Reads one entry without following a symbolic link. The type in the listing is only a hint, because the entry may have
  * been replaced since, and a name that is not valid UTF-8 can decode to the name of another entry.
+ * @param onContent receives the content of a small file
  */
-async function readEntry(path: string, listed: Dirent, buffer: Buffer): Promise<LocalEntry> {
+async function readEntry(
+  path: string,
+  listed: Dirent,
+  buffer: Buffer,
+  onContent: (content: Buffer) => void,
+): Promise<LocalEntry> {
   const found = listed.isFile() ? listed : lstatSync(path);
   if (found.isDirectory()) return { type: "directory" };
   if (found.isSymbolicLink()) return { type: "link", target: readlinkSync(path) };
   if (!found.isFile()) return { type: "other" };
   const { stats, content } = readSmallFileSync(path, buffer);
   if (!stats.isFile()) return { type: "other" };
+  if (content !== undefined) onContent(content);
   const sha256 = content === undefined ? await hashFile(path, stats) : hash("sha256", content);
   const isSecretKey = content !== undefined && isPrivateMode(stats.mode) && containsPrivateKey(content);
   return {

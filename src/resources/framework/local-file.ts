@@ -1,5 +1,7 @@
 /** @module Describes the files on the controller that settings refer to. */
 
+import type { Certificate } from "../../platform/certificates.ts";
+
 /** The result of reading a file on the controller that a setting refers to. */
 export type LocalFile =
   | {
@@ -10,6 +12,8 @@ export type LocalFile =
       readonly text?: string;
       /** Set if the file contains a private key. A file that is too large for {@link text} is not searched. */
       readonly hasPrivateKey?: true;
+      /** The certificate whose expiry ends the use of the file. A large file is not searched for it either. */
+      readonly certificate?: Certificate;
       /** Only the entry for {@link combinedInputs} has it. */
       readonly project?: ProjectChanges;
     }

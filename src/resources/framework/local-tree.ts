@@ -2,6 +2,7 @@
  * @module Types for a directory tree on the controller that is read during planning, such as the source of a recursive
  * copy.
  */
+import type { Certificate } from "../../platform/certificates.ts";
 import { compileGlob } from "./regexp.ts";
 
 /** Specifies a directory on the controller to read. */
@@ -27,7 +28,13 @@ export type LocalEntry =
  * The entries of a directory tree, keyed by slash-separated relative path, or the reason why it could not be read.
  * Symbolic links are not followed.
  */
-export type LocalTree = { readonly entries: ReadonlyMap<string, LocalEntry> } | { readonly problem: string };
+export type LocalTree =
+  | {
+      readonly entries: ReadonlyMap<string, LocalEntry>;
+      /** The certificates of the small files, by path. They are not part of the entries, whose hashes are stored. */
+      readonly certificates?: ReadonlyMap<string, Certificate>;
+    }
+  | { readonly problem: string };
 
 /**
  * Returns a function that checks whether a relative path, or one of its parents, matches any of the patterns. As in

@@ -36,9 +36,11 @@ export const listInputSettings = memoize(({ settings }: StepKind): readonly stri
 
 /** Checks whether the value of a setting contains a private key. */
 export const holdsPrivateKey = (setting: string, value: Plain): boolean =>
-  listStrings(value).some((text) =>
-    containsPrivateKey(setting.endsWith("_base64") ? Buffer.from(text, "base64") : text),
-  );
+  listStrings(value).some((text) => containsPrivateKey(decodeSetting(setting, text)));
+
+/** Returns the content that a string in a setting stands for. */
+export const decodeSetting = (setting: string, text: string): string | Buffer =>
+  setting.endsWith("_base64") ? Buffer.from(text, "base64") : text;
 
 /**
  * Returns a test of whether a file contains the value of a setting. A kind may quote, escape or indent the value, so
