@@ -1,6 +1,6 @@
 /** @module Converts bytes to text. UTF-8 is the only encoding, and invalid bytes are never replaced. */
 
-import { isUtf8 } from "node:buffer";
+import { constants, isUtf8 } from "node:buffer";
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -20,6 +20,7 @@ export function tryDecodeUtf8(bytes: Uint8Array): string | undefined {
  * @throws an error in the form of a system error, so that callers report it like any other failure to read the file
  */
 export function decodeText(bytes: Uint8Array, { keepsMark = false } = {}): string {
+  if (bytes.length > constants.MAX_STRING_LENGTH) throw createLengthError();
   const text = tryDecodeUtf8(bytes);
   if (text !== undefined) return keepsMark ? text : text.replace(/^\ufeff/, "");
   throw createEncodingError();
@@ -37,8 +38,15 @@ const createEncodingError = (): Error =>
     syscall: "read",
   });
 
+/** Describes Node's error `ERR_STRING_TOO_LONG` for a file. */
+export const textTooLong = "the file is too large, because Conn3x can only load text below 512 MiB";
+
+const createLengthError = (): Error =>
+  Object.assign(new Error(textTooLong), { code: "ERR_STRING_TOO_LONG", syscall: "read" });
+
+/** Checks whether an error means that a file could not be converted to text. */
 export const isEncodingError = (error: unknown): error is Error =>
-  (error as NodeJS.ErrnoException).code === "EILSEQ";
+  ["EILSEQ", "ERR_STRING_TOO_LONG"].includes(String((error as NodeJS.ErrnoException).code));
 
 /**
  * Decodes a file that OpenSSH or age reads as bytes, so that its comments can have any 8-bit encoding.

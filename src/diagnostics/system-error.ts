@@ -4,6 +4,7 @@
  * Source: errno(3).
  */
 import { getSystemErrorMap } from "node:util";
+import { textTooLong } from "./decode-text.ts";
 import { describeErrorLocation } from "./internal-error.ts";
 
 const descriptions: Readonly<Record<string, string>> = {
@@ -27,6 +28,7 @@ const descriptions: Readonly<Record<string, string>> = {
   EPERM: "operation not permitted",
   EPIPE: "broken pipe",
   EROFS: "the file system is read-only",
+  ERR_STRING_TOO_LONG: textTooLong,
 };
 
 /** Troubleshooting advice by error code, for errors whose fix is not obvious from the description. */
@@ -44,6 +46,8 @@ const advice: Readonly<Record<string, string>> = {
   ERR_CHECKOUT_READ: "Move the file into the checkout.",
   ERR_CHECKOUT_WRITE:
     "Check the path for symbolic links. To write outside that directory, pass the path on the command line. conn3x compile can also write to modules in the same Git repository.",
+  ERR_FS_FILE_TOO_LARGE: "Check that the path names the right file.",
+  ERR_STRING_TOO_LONG: "Check that the path names the right file.",
   EROFS: "Remount the file system read-write, or choose another directory.",
 };
 

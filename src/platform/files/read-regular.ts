@@ -32,7 +32,7 @@ export interface ReadRegularOptions {
 
 /**
  * Reads the content of a regular file.
- * @throws a file system error, or an error if the path is not a regular file or `-untrusted` forbids reading it
+ * @throws a file system error, or an error if the path is not a regular file, is too large, or `-untrusted` forbids it
  */
 export async function readRegular(path: string): Promise<Buffer> {
   checkAccess(path, "read");
@@ -46,7 +46,9 @@ export async function readRegular(path: string): Promise<Buffer> {
 export async function readLoginFile(path: string): Promise<Buffer> {
   applyReadFilter(path);
   await using file = await open(path, flags);
-  return isNullDevice(await file.stat()) ? Buffer.alloc(0) : await file.readFile();
+  const stats = await file.stat();
+  checkSize(stats);
+  return isNullDevice(stats) ? Buffer.alloc(0) : await file.readFile();
 }
 
 /** Returns the size of a regular file in bytes. It throws the same errors as {@link readRegular}. */
@@ -116,11 +118,19 @@ export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOp
   const file = openSync(path, pipes ? constants.O_RDONLY : flags);
   try {
     const stats = fstatSync(file);
+    checkSize(stats);
     const isPipe = pipes && (stats.isFIFO() || stats.isSocket());
     return !isPipe && isNullDevice(stats) ? Buffer.alloc(0) : readFileSync(file);
   } finally {
     closeSync(file);
   }
+}
+
+/** @throws an error in the form of a system error if Node.js cannot read the file at once */
+function checkSize({ size }: Stats): void {
+  if (size < 2 ** 31) return;
+  const message = "the file is too large, because Conn3x can only load files below 2 GiB";
+  throw Object.assign(new Error(message), { code: "ERR_FS_FILE_TOO_LARGE", syscall: "read" });
 }
 
 /**

@@ -3,7 +3,7 @@
  * block on them.
  */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -65,6 +65,21 @@ test.each([
       expect.stringMatching(/the\s+path\s+is\s+not\s+a\s+regular\s+file/i),
     ]);
   }
+});
+
+test.each([
+  ["x.tf", 3072, "2 GiB", ["validate"]],
+  ["terraform.tfvars", 2048, "2 GiB", ["plan"]],
+  ["terraform.tfstate", 2048, "2 GiB", ["plan"]],
+  ["saved", 5000, "2 GiB", ["show", "saved"]],
+  ["conn3x.json", 512, "512 MiB", ["validate"]],
+])("refuses a file named %s of %d MiB, and names the limit", async (name, mebibytes, limit, args) => {
+  const cwd = checkout();
+  writeFileSync(join(cwd, name), "");
+  truncateSync(join(cwd, name), mebibytes * 2 ** 20);
+  const { status, stderr } = await run(args, cwd);
+  expect(status).toBe(1);
+  expect(stderr.replace(/[\s│]+/g, " ")).toMatch(new RegExp(`${name}.*too large.* below ${limit}`));
 });
 
 test.each([
