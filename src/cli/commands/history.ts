@@ -1,5 +1,5 @@
 /** @module Implements the subcommands of `conn3x history`. */
-import { findChanges, findRuns, readRunById } from "../../engine/history/index.ts";
+import { findChanges, findRuns, readRunById, type SkippedRecords } from "../../engine/history/index.ts";
 import { splitPatterns } from "../../engine/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
@@ -15,6 +15,7 @@ import { parseTimeArgument } from "../history/time-argument.ts";
 import { fail, unreadableWarnings, warn, withHistory } from "../history/with-history.ts";
 import { formatCount } from "../render/format-count.ts";
 import { recordHtml } from "../render/html/record-html.ts";
+import { writePieces } from "../terminal/write-pieces.ts";
 
 type HistoryOption = StateOption | RepeatableOptionSpec<"host" | "step"> | BooleanOptionSpec<"json">;
 type PeriodOption = SingleValueOptionSpec<"since" | "until">;
@@ -57,11 +58,12 @@ export function runHistoryChanges(
   const { terminal, options } = context;
   const query = { ...readFilter(options), ...readPeriod(options), paths: options.list("path") };
   return withHistory(context, async (store) => {
-    const { runs, unreadable, withoutPaths } = await findChanges(store, query);
+    const skipped: SkippedRecords = { unreadable: [], withoutPaths: 0 };
+    const runs = findChanges(store, query, skipped);
     const isJson = options.flag("json");
-    if (isJson) terminal.json(`${changeListJson(runs)}\n`);
-    else if (runs.length === 0) terminal.out(`No matching changes were found in ${store.name}.\n`);
-    else terminal.out(renderChangeList(runs, options.flag("expand")));
+    if (isJson) await writePieces(terminal, "json", changeListJson(runs));
+    else await writePieces(terminal, "out", renderChangeList(runs, options.flag("expand"), store.name));
+    const { unreadable, withoutPaths } = skipped;
     if (withoutPaths > 0)
       terminal.err(
         `Note: -path skipped ${formatCount(withoutPaths, "run")} that an earlier version of Conn3x recorded without paths. Use -step to search all runs.\n`,
@@ -82,7 +84,7 @@ export function runHistoryShow(
     if ("severity" in found) return fail(terminal, found);
     const { key, record } = found;
     if ("cause" in record) return fail(terminal, unreadableWarnings([record], store)[0]!);
-    if (format === "json") terminal.json(`${runJson(record)}\n`);
+    if (format === "json") await writePieces(terminal, "json", runJson(record));
     else if (format === "html") terminal.data(recordHtml(record));
     else terminal.out(renderRun(record, options.flag("expand")));
     if (record.changes === undefined)

@@ -28,6 +28,7 @@ import { type DisplayedInstance, renderState } from "../render/state.ts";
 import { type PlanSettings, withPlan } from "../run-session.ts";
 import { isDocument } from "../terminal/report-output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { writePieces } from "../terminal/write-pieces.ts";
 
 type ShowCommandOption = StateOption | EngineOption | PlanDisplayOption | BooleanOptionSpec<"json">;
 
@@ -46,7 +47,8 @@ export async function runShow(context: CommandContext<ShowCommandOption>): Promi
     return 1;
   }
   if (options.flag("json")) {
-    for (const text of [...stateJson(file, createUrnResolver(engine.workspace())), "\n"]) terminal.json(text);
+    await writePieces(terminal, "json", stateJson(file, createUrnResolver(engine.workspace())));
+    terminal.json("\n");
     return 0;
   }
   return showInstances(terminal, listStoredInstances(file), file);

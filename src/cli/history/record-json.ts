@@ -1,5 +1,5 @@
 /** @module Renders recorded runs as JSON. `docs/reference/formats.md#history-records` describes the fields. */
-import type { RunRecord, RunSummary } from "../../engine/history/index.ts";
+import type { ChangeGroup, RunRecord, RunSummary } from "../../engine/history/index.ts";
 import { describeReasons } from "./record-text.ts";
 
 const formatVersion = "1.0";
@@ -8,49 +8,64 @@ const formatVersion = "1.0";
 export const runListJson = (runs: readonly RunSummary[], hasMore: boolean): string =>
   JSON.stringify({ format_version: formatVersion, runs, has_more: hasMore });
 
-export const runJson = (record: RunRecord): string =>
-  JSON.stringify({ format_version: formatVersion, ...expandRecord(record) });
-
-export const changeListJson = (records: readonly RunRecord[]): string =>
-  JSON.stringify({ format_version: formatVersion, runs: records.map(expandRecord) });
-
-/** Returns a run with one entry for each change on each host. `changes` is null if they cannot be read. */
-function expandRecord({ summary, changes }: RunRecord): object {
-  const entries = changes?.flatMap((group) => {
-    const {
-      step,
-      hosts,
-      type,
-      paths,
-      details,
-      action,
-      reasons = [],
-      result,
-      error,
-      freeze,
-      movedFrom,
-    } = group;
-    const copies = Map.groupBy(group.copies ?? [], ({ host }) => host ?? null);
-    const reason = describeReasons(group);
-    const explanation = {
-      reason,
-      reasons: reasons.map(({ kind, settings, dependencies }) => ({ kind, settings, dependencies })),
-      moved_from: movedFrom,
-    };
-    return (hosts.length === 0 ? [null] : hosts).map((host, i) => ({
-      host,
-      step,
-      type,
-      paths,
-      details,
-      copies: copies.get(host)?.map(({ id, path, directory }) => ({ id, path, directory })),
-      action,
-      ...explanation,
-      result,
-      duration_ms: group.durations?.[i] ?? undefined,
-      error,
-      freeze,
-    }));
-  });
-  return { ...summary, changes: entries ?? null };
+/** Yields the line of JSON for one run in pieces. */
+export function* runJson({ summary, changes }: RunRecord): Generator<string> {
+  yield* formatRun({ format_version: formatVersion, ...summary }, changes);
+  yield "\n";
 }
+
+/** Yields the line of JSON for many runs in pieces. */
+export async function* changeListJson(records: AsyncIterable<RunRecord>): AsyncGenerator<string> {
+  yield `{"format_version":"${formatVersion}","runs":[`;
+  let separator = "";
+  for await (const { summary, changes } of records) {
+    yield separator;
+    yield* formatRun(summary, changes);
+    separator = ",";
+  }
+  yield "]}\n";
+}
+
+/** Yields an object with the fields and `changes`, which is null if the changes cannot be read. */
+function* formatRun(fields: object, changes: RunRecord["changes"]): Generator<string> {
+  yield `{${formatMembers(fields)},"changes":`;
+  if (changes === undefined) {
+    yield "null}";
+    return;
+  }
+  yield "[";
+  for (const [index, group] of changes.entries()) yield `${index === 0 ? "" : ","}${formatGroup(group)}`;
+  yield "]}";
+}
+
+/** Returns one entry for each host of a group. The fields that the hosts share are encoded only once. */
+function formatGroup(group: ChangeGroup): string {
+  const { step, hosts, type, paths, details, action, reasons = [], result, error, freeze } = group;
+  const subject = formatMembers({ step, type, paths, details });
+  const outcome = formatMembers({
+    action,
+    reason: describeReasons(group),
+    reasons: reasons.map(({ kind, settings, dependencies }) => ({ kind, settings, dependencies })),
+    moved_from: group.movedFrom,
+    result,
+  });
+  const problems = formatMembers({ error, freeze });
+  const copiesByHost = Map.groupBy(group.copies ?? [], ({ host }) => host ?? null);
+  const entries = (hosts.length === 0 ? [null] : hosts).map((host, index) => {
+    const copies = copiesByHost.get(host)?.map(({ id, path, directory }) => ({ id, path, directory }));
+    const duration = group.durations?.[index];
+    const members = [
+      `"host":${JSON.stringify(host)}`,
+      subject,
+      copies && formatMembers({ copies }),
+      outcome,
+      typeof duration === "number" && `"duration_ms":${duration}`,
+      problems,
+    ];
+    return `{${members.filter(Boolean).join(",")}}`;
+  });
+  return entries.join(",");
+}
+
+/** Encodes an object without its braces. */
+const formatMembers = (fields: object): string => JSON.stringify(fields).slice(1, -1);

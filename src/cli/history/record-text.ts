@@ -38,17 +38,25 @@ export function renderRun({ summary, changes = [] }: RunRecord, isExpanded: bool
   return `${renderTable([["Run:", summary.id], ...details])}${table}`;
 }
 
-/** Renders a heading and a table of changes for each run. */
-export const renderChangeList = (records: readonly RunRecord[], isExpanded: boolean): string =>
-  records
-    .map(({ summary: run, changes = [] }) => {
-      const heading = [run.id, formatLocalTime(run.started), run.user, run.operation, run.status];
-      // The commit does not determine what an ad hoc command does.
-      const cause = run.operation === "run" ? run.command : [abbreviateCommit(run), run.git?.subject];
-      const origin = [...cause, run.reason && `(${run.reason})`];
-      return `${renderTable([[...heading, origin.filter(Boolean).join(" ")]])}${renderChanges(changes, isExpanded).replace(/^(?=.)/gm, "  ")}`;
-    })
-    .join("\n");
+/** Yields a heading and a table of changes for each run, or a message that the history has no such runs. */
+export async function* renderChangeList(
+  records: AsyncIterable<RunRecord>,
+  isExpanded: boolean,
+  historyName: string,
+): AsyncGenerator<string> {
+  let isFirst = true;
+  for await (const { summary: run, changes = [] } of records) {
+    if (!isFirst) yield "\n";
+    isFirst = false;
+    const heading = [run.id, formatLocalTime(run.started), run.user, run.operation, run.status];
+    // The commit does not determine what an ad hoc command does.
+    const cause = run.operation === "run" ? run.command : [abbreviateCommit(run), run.git?.subject];
+    const origin = [...cause, run.reason && `(${run.reason})`];
+    yield renderTable([[...heading, origin.filter(Boolean).join(" ")]]);
+    yield renderChanges(changes, isExpanded).replace(/^(?=.)/gm, "  ");
+  }
+  if (isFirst) yield `No matching changes were found in ${historyName}.\n`;
+}
 
 function renderChanges(changes: readonly ChangeGroup[], isExpanded: boolean): string {
   const list = (names: readonly string[] = []) =>

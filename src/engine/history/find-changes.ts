@@ -4,7 +4,7 @@ import { isWithin, removeExtraSlashes } from "../../values/host-path.ts";
 import { mapConcurrently } from "../../values/map-concurrently.ts";
 import { mayHaveStarted } from "./change-groups.ts";
 import { type RunQuery, type RunRecord, readRun, type UnreadableRecord } from "./find-runs.ts";
-import { type HistoryStore, listRecordKeys, recordBatchSize } from "./history-store.ts";
+import { type HistoryStore, listRecordKeys, type RecordKey, recordBatchSize } from "./history-store.ts";
 import type { ChangeGroup } from "./run-record.ts";
 
 export interface ChangeQuery extends Pick<RunQuery, "hosts" | "steps" | "since" | "until"> {
@@ -12,39 +12,47 @@ export interface ChangeQuery extends Pick<RunQuery, "hosts" | "steps" | "since" 
   readonly paths: readonly string[];
 }
 
-export interface FoundChanges {
-  /** The runs that have matching changes, newest first, with only those changes. */
-  readonly runs: readonly RunRecord[];
-  readonly unreadable: readonly UnreadableRecord[];
+/** The records that a search has had to skip. */
+export interface SkippedRecords {
+  readonly unreadable: UnreadableRecord[];
   /** The number of runs that the paths could not be compared with, because their records have none. */
-  readonly withoutPaths: number;
+  withoutPaths: number;
 }
 
 /**
- * Returns the changes that match the query, without checks and without the changes that did not happen.
+ * Yields the runs that have matching changes, newest first, without checks and without the changes that did not happen.
+ * Only one batch of records is in memory at a time.
+ *
+ * @param skipped is updated as the search proceeds
  * @throws BackendError or a system error if the store cannot be read
  */
-export async function findChanges(store: HistoryStore, query: ChangeQuery): Promise<FoundChanges> {
+export async function* findChanges(
+  store: HistoryStore,
+  query: ChangeQuery,
+  skipped: SkippedRecords,
+): AsyncGenerator<RunRecord> {
   const keys = (await listRecordKeys(store)).filter(
     ({ started }) => started.getTime() >= query.since && started.getTime() <= query.until,
   );
   const wanted = query.paths.map(removeExtraSlashes);
   const isWanted = (path: string): boolean =>
     wanted.some((one) => isWithin(path, one) || (path.endsWith("/") && one.startsWith(path)));
-  const unreadable: UnreadableRecord[] = [];
-  let withoutPaths = 0;
-  const runs = await mapConcurrently(keys, recordBatchSize, async ({ key }) => {
+  const selectChanges = async ({ key }: RecordKey): Promise<RunRecord | []> => {
     const record = await readRun(store, key, query);
     if ("cause" in record || record.changes === undefined) {
-      unreadable.push("cause" in record ? record : { key, cause: "damaged" });
+      skipped.unreadable.push("cause" in record ? record : { key, cause: "damaged" });
       return [];
     }
     const all = record.changes.filter(isChange);
-    if (wanted.length > 0 && all.some(({ type, paths }) => type !== undefined && !paths)) withoutPaths++;
+    const lacksPaths = all.some(({ type, paths }) => type !== undefined && !paths);
+    if (wanted.length > 0 && lacksPaths) skipped.withoutPaths++;
     const changes = wanted.length === 0 ? all : all.filter(({ paths }) => paths?.some(isWanted));
-    return changes.length === 0 ? [] : [{ ...record, changes }];
-  });
-  return { runs: runs.flat(), unreadable, withoutPaths };
+    return changes.length === 0 ? [] : { ...record, changes };
+  };
+  for (let start = 0; start < keys.length; start += recordBatchSize) {
+    const batch = keys.slice(start, start + recordBatchSize);
+    yield* (await mapConcurrently(batch, recordBatchSize, selectChanges)).flat();
+  }
 }
 
 const isChange = (group: ChangeGroup): boolean =>

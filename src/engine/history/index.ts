@@ -22,7 +22,7 @@ export {
   toRecordedCheck,
   withLastKnownDrift,
 } from "./check-summary.ts";
-export { findChanges } from "./find-changes.ts";
+export { findChanges, type SkippedRecords } from "./find-changes.ts";
 export { findRuns, type RunRecord, type UnreadableRecord } from "./find-runs.ts";
 export type { HistoryStore } from "./history-store.ts";
 export {
