@@ -50,10 +50,12 @@ import type { InterruptController } from "./terminal/interrupts.ts";
 import { withDocument } from "./terminal/report-output.ts";
 import { revealPlan } from "./terminal/reveal-plan.ts";
 import { openView, type RunOutputView } from "./terminal/run-view.ts";
+import { hasWebhook, watchRun } from "./webhook/watch-run.ts";
 
 /** A run whose plan is complete, together with the objects that are needed to show, save or apply the plan. */
 export interface PlannedRun {
   readonly run: RunAwaitingApply;
+  readonly runId: string;
   readonly plan: Plan;
   readonly configuration: Configuration;
   readonly view: RunOutputView;
@@ -113,7 +115,14 @@ export async function withPlan(
   return withDocument(documentContext, async (terminal, publish) => {
     const view = openView({ ...context, terminal }, publish);
     try {
-      return await planWithAnalyzers(context, planning, view, callback);
+      if (!documentContext.acts || !hasWebhook())
+        return await planWithAnalyzers(context, planning, view, callback);
+      return await watchRun(context, planning, view, (watched, setId) =>
+        planWithAnalyzers(context, planning, watched, (planned) => {
+          setId(planned.runId);
+          return callback(planned);
+        }),
+      );
     } finally {
       view.close();
     }
@@ -224,6 +233,7 @@ async function planWithSessions(
           configuration,
           view,
           interrupts,
+          runId,
           applyAndRecord,
           reveal: (plan) => revealPlan(context, plan, project, connections.provider),
         },

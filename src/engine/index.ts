@@ -73,3 +73,4 @@ export { encodeBackup } from "./encryption/with-encryption.ts";
 export { ignoreInGit, ignoreStateInGit } from "./encryption/ignore-in-git.ts";
 export { BackendError } from "./state/state-backend.ts";
 export { listUserEdits } from "./user-reasons.ts";
+export { localDirectory } from "./state/backend/state-server.ts";

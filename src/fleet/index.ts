@@ -13,13 +13,15 @@ export {
   CheckStore,
   hasSameSelection,
   listScheduleNames,
+  type NotifiedHosts,
   type Schedule,
   type ScheduleTiming,
 } from "./check/check-store.ts";
 export { finishCheck } from "./check/finish-check.ts";
 export { formatFleetMetrics, type WorkspaceStatuses } from "./check/fleet-metrics.ts";
 export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";
-export { readWebhookUrl } from "./webhook.ts";
+export { listHostsByState, postHostChanges } from "./check/notify-webhook.ts";
+export { postRunEvent, readWebhookUrl } from "./webhook.ts";
 export { finishApply } from "./schedule/renew-schedules.ts";
 export { signSchedule } from "./schedule/sign-schedule.ts";
 export { startScheduledRun } from "./schedule/start-scheduled-run.ts";

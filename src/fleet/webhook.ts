@@ -1,4 +1,4 @@
-/** @module Locates the webhook of a worker, and sends messages to it. */
+/** @module Locates the webhook, and sends messages to it. */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeText } from "../diagnostics/decode-text.ts";
@@ -32,9 +32,32 @@ export function readWebhookUrl(environment: NodeJS.ProcessEnv): URL | undefined 
 }
 
 interface WebhookMessage extends Readonly<Record<string, unknown>> {
-  readonly event: "hosts_changed" | "run_failed" | "approval_waiting";
+  readonly event: "hosts_changed" | "run_failed" | "run_succeeded" | "approval_waiting";
   /** Slack and compatible services display this field, and ignore the others. */
   readonly text: string;
+}
+
+interface ReportedRun {
+  readonly workspace: string;
+  readonly id: string | null;
+  readonly operation: string;
+  readonly user: string;
+  readonly schedule: string | null;
+}
+
+/**
+ * Sends a message about a run, like {@link postToWebhook}.
+ * @param outcome the rest of the text, whose subject is the run
+ */
+export function postRunEvent(
+  url: URL,
+  event: Exclude<WebhookMessage["event"], "hosts_changed">,
+  run: ReportedRun,
+  outcome: string,
+): Promise<string | undefined> {
+  const origin = run.schedule === null ? run.user : `the schedule "${run.schedule}"`;
+  const text = `Conn3x ${run.operation} by ${origin} in the workspace "${run.workspace}" ${outcome}`;
+  return postToWebhook(url, { event, text, ...run });
 }
 
 /** Sends a message. Returns the reason for the last failure as a clause, or undefined after a success. */

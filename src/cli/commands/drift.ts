@@ -2,7 +2,7 @@
 
 import { type Diagnostic, hasErrors, revealDetail } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
-import type { Plan, PlannedChange } from "../../engine/index.ts";
+import type { Plan, PlannedChange, Project } from "../../engine/index.ts";
 import { getPendingWork } from "../../revision/plan-decision.ts";
 import { listUnaccepted } from "../../survey/report/host-findings.ts";
 import { formatPath } from "../../values/path.ts";
@@ -24,7 +24,8 @@ import type { UnmanagedOption } from "../command-line/unmanaged-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getFleetOptions, getSelectionNames, toProject } from "../engine-requests.ts";
 import { readMaintenanceWarnings } from "../history/open-maintenance-store.ts";
-import { recordDrift } from "../history/record-drift.ts";
+import { recordDrift, summarizeCheck } from "../history/record-drift.ts";
+import { warn } from "../history/with-history.ts";
 import { toRedactedJson } from "../json/value-json.ts";
 import {
   type DriftedInstance,
@@ -40,6 +41,7 @@ import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { type ReportBuilderRegistrar, withDocument } from "../terminal/report-output.ts";
 import { revealPlan } from "../terminal/reveal-plan.ts";
+import { hasWebhook } from "../webhook/watch-run.ts";
 import { acceptSurveys, prepareSurvey } from "./drift-baseline.ts";
 
 type DriftOption =
@@ -59,12 +61,33 @@ type DriftOption =
  * Runs `conn3x drift`. The exit code is 0 if there is no drift, 1 for an error, 2 for drift, pending work or unmanaged
  * objects, and 3 if nothing was found but a host could not be read.
  */
-export const runDrift = (context: CommandContext<DriftOption>): Promise<ExitCode> =>
-  withDocument(context, (terminal, publish) => showDrift({ ...context, terminal }, publish));
+export async function runDrift(context: CommandContext<DriftOption>): Promise<ExitCode> {
+  let check: FinishedCheck | "interrupted" | undefined;
+  const code = await withDocument(context, (terminal, publish) =>
+    showDrift({ ...context, terminal }, publish, (ended) => {
+      check = ended;
+    }),
+  );
+  if (!hasWebhook() || check === "interrupted") return code;
+  const { notifyCheck, notifyRun } = await import("../webhook/notify.ts");
+  const warnings =
+    check === undefined
+      ? await notifyRun(context, { operation: "drift", id: null, code })
+      : await notifyCheck(context, check.id, await summarizeCheck(context, check.project, check.plan));
+  warn(context.terminal, warnings, true);
+  return code;
+}
+
+interface FinishedCheck {
+  readonly id: string;
+  readonly project: Project;
+  readonly plan: Plan;
+}
 
 async function showDrift(
   context: CommandContext<DriftOption>,
   publish: ReportBuilderRegistrar,
+  onEnd: (check: FinishedCheck | "interrupted") => void,
 ): Promise<ExitCode> {
   const { terminal, options, engine } = context;
   const json = options.flag("json");
@@ -95,7 +118,10 @@ async function showDrift(
       selection: getSelectionNames(options),
     });
     const all = [...diagnostics, ...found.diagnostics];
-    if (connections.interrupts.signal.aborted) return reportFailure(terminal, json, all);
+    if (connections.interrupts.signal.aborted) {
+      onEnd("interrupted");
+      return reportFailure(terminal, json, all);
+    }
     report(found.diagnostics);
     const { plan } = found;
     if (plan === undefined) return reportFailure(terminal, json, all);
@@ -123,6 +149,7 @@ async function showDrift(
     publish(() => planReport(plan));
     const remaining = accepted?.plan ?? plan;
     await recordDrift(context, project, { id: connections.runId, started, plan: remaining });
+    onEnd({ id: connections.runId, project, plan: remaining });
     if (hasErrors(plan.diagnostics)) return 1;
     if (drifted.length > 0 || findPendingInstances(plan.changes).length > 0) return 2;
     if (remaining.surveys?.some((one) => listUnaccepted(one).length > 0)) return 2;

@@ -1,11 +1,23 @@
 /** @module Records `conn3x drift` in the history, from which `conn3x status` reads it. */
-import { recordCheck, summarizeDrift, toRecordedCheck } from "../../engine/history/index.ts";
+import {
+  type CheckSummary,
+  recordCheck,
+  summarizeDrift,
+  toRecordedCheck,
+} from "../../engine/history/index.ts";
 import type { Plan, Project } from "../../engine/index.ts";
 import { isExecutionForbidden } from "../../platform/process/start.ts";
 import type { CommandContext } from "../command.ts";
 import { getSelectionNames } from "../engine-requests.ts";
 import { describeRun } from "./describe-run.ts";
 import { openMaintenanceStore } from "./open-maintenance-store.ts";
+
+/** Summarises the plan of a check, together with the hosts that procedures have left in maintenance. */
+export const summarizeCheck = async (
+  context: CommandContext,
+  project: Project,
+  plan: Plan,
+): Promise<CheckSummary> => summarizeDrift(plan, (await readDrainedHosts(context, project)) ?? []);
 
 /** Records a check, unless `-no-exec` or `-untrusted` indicates that its configuration has not been reviewed. */
 export async function recordDrift(
@@ -14,7 +26,7 @@ export async function recordDrift(
   { id, started, plan }: { readonly id: string; readonly started: Date; readonly plan: Plan },
 ): Promise<void> {
   if (isExecutionForbidden()) return;
-  const summary = summarizeDrift(plan, (await readDrainedHosts(context, project)) ?? []);
+  const summary = await summarizeCheck(context, project, plan);
   const check = toRecordedCheck(summary, getSelectionNames(context.options), plan.surveys !== undefined);
   const run = describeRun(context, project, { id, operation: "drift", approval: "none" as const });
   // A check needs only read access to the backend, and the status shows the age of the last recorded one.

@@ -1,7 +1,14 @@
 /** @module Reports changes in the sets of drifted, pending, unreachable and failed hosts to a webhook. */
+import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
-import { countHosts, type FindingState, findingStates, listHosts } from "../../engine/history/index.ts";
+import {
+  type CheckSummary,
+  countHosts,
+  type FindingState,
+  findingStates,
+  listHosts,
+} from "../../engine/history/index.ts";
 import { postToWebhook } from "../webhook.ts";
 import type { CheckResult, CheckStore, NotifiedHosts } from "./check-store.ts";
 
@@ -21,13 +28,35 @@ export async function notifyWebhook(
   result: CheckResult,
 ): Promise<Diagnostic | undefined> {
   const previous = await store.read("notified");
-  const list = (state: FindingState) => listHosts(result.findings.filter((one) => one.state === state));
-  const current: NotifiedHosts = {
+  const current = listHostsByState(result);
+  if (isDeepStrictEqual(current, previous)) return undefined;
+  const failure = await postHostChanges(url, { workspace, schedule: store.name }, result, previous);
+  if (failure === undefined) return void (await store.write("notified", current));
+  return warningDiagnostic(
+    "webhook-failed",
+    "Failed to call the webhook",
+    `The webhook did not accept the changes, because ${failure}. The next check sends them again. Check the URL on the workers.`,
+  );
+}
+
+export function listHostsByState({ findings }: CheckSummary): NotifiedHosts {
+  const list = (state: FindingState) => listHosts(findings.filter((one) => one.state === state));
+  return {
     drifted: list("drifted"),
     pending: list("pending"),
     unreachable: list("unreachable"),
     failed: list("failed"),
   };
+}
+
+/** Sends the differences from `previous`, if there are any. Returns the reason for a failure as a clause. */
+export async function postHostChanges(
+  url: URL,
+  { workspace, schedule }: { readonly workspace: string; readonly schedule: string | null },
+  result: CheckSummary & Pick<CheckResult, "id" | "finished">,
+  previous: NotifiedHosts | undefined,
+): Promise<string | undefined> {
+  const current = listHostsByState(result);
   const changes = findingStates.map((state) => ({
     state,
     added: subtract(current[state], previous?.[state] ?? []),
@@ -40,16 +69,15 @@ export async function notifyWebhook(
   if (sentences.length === 0) return undefined;
   const counts = countHosts(result);
   const totals = findingStates.map((state) => `${counts[state]} ${state}`).join(", ");
-  const failure = await postToWebhook(url, {
+  const check = schedule === null ? "drift check" : `check "${schedule}"`;
+  return postToWebhook(url, {
     event: "hosts_changed",
-    text: `Conn3x check "${store.name}" in the workspace "${workspace}": ${totals} of ${counts.hosts} hosts. ${sentences.join(" ")}`,
-    ...{
-      workspace,
-      schedule: store.name,
-      id: result.id,
-      finished: result.finished,
-      counts,
-    },
+    text: `Conn3x ${check} in the workspace "${workspace}": ${totals} of ${counts.hosts} hosts. ${sentences.join(" ")}`,
+    workspace,
+    schedule,
+    id: result.id,
+    finished: result.finished,
+    counts,
     changes: Object.fromEntries(
       changes.map(({ state, added, removed }) => [
         state,
@@ -58,12 +86,6 @@ export async function notifyWebhook(
     ),
     truncated: changes.some(({ added, removed }) => Math.max(added.length, removed.length) > maxNames),
   });
-  if (failure === undefined) return void (await store.write("notified", current));
-  return warningDiagnostic(
-    "webhook-failed",
-    "Failed to call the webhook",
-    `The webhook did not accept the changes, because ${failure}. The next check sends them again. Check the URL on the workers.`,
-  );
 }
 
 function subtract(names: readonly string[], others: readonly string[]): readonly string[] {

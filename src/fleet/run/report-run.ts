@@ -3,7 +3,7 @@ import { getApplyOperation } from "../../engine/history/index.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import type { ObjectStore } from "../storage/fleet-storage.ts";
 import { readBundledRequest } from "../trust/bundle.ts";
-import { postToWebhook } from "../webhook.ts";
+import { postRunEvent } from "../webhook.ts";
 import type { RunEvent, RunReference } from "./protocol.ts";
 
 const descriptions = {
@@ -24,12 +24,12 @@ export async function reportRun(
 ): Promise<void> {
   const { workspace, user, mode, procedure, schedule = null } = await readBundledRequest(objects, run);
   const operation = getApplyOperation({ mode, ...(procedure !== undefined && { procedure }) });
-  const origin = schedule === null ? user : `the schedule "${schedule}"`;
-  const failure = await postToWebhook(url, {
-    event: event === "awaiting_approval" ? "approval_waiting" : "run_failed",
-    text: `Conn3x ${operation} by ${origin} in the workspace "${workspace}" ${descriptions[event]} ${run.id}`,
-    ...{ workspace, id: run.id, operation, user, schedule },
-  });
+  const failure = await postRunEvent(
+    url,
+    event === "awaiting_approval" ? "approval_waiting" : "run_failed",
+    { workspace, id: run.id, operation, user, schedule },
+    `${descriptions[event]} ${run.id}`,
+  );
   if (failure !== undefined)
     throw new BackendError(
       "webhook-failed",
