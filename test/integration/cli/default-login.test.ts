@@ -59,8 +59,9 @@ test("uses one login for circuits, their targets, procedures and removed hosts",
   await run("apply", "-auto-approve");
   await run("procedure", "p", "-auto-approve");
   await run("run", "--", `echo run >>${log}`);
-  expect(readFileSync(log, "utf8")).toBe("web1\nprocedure\nrun\n");
+  // The command runs on both web1 and lb1.
+  expect(readFileSync(log, "utf8")).toBe("web1\nprocedure\nrun\nrun\n");
   write("{}");
   await run("apply", "-auto-approve");
-  expect(readFileSync(log, "utf8")).toBe("procedure\nrun\n");
+  expect(readFileSync(log, "utf8")).toBe("procedure\nrun\nrun\n");
 });
