@@ -6,7 +6,11 @@ import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts"
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
-import { decodeSetting, listInputSettings } from "../../resources/framework/secrets/step-secrets.ts";
+import {
+  declaresAbsence,
+  decodeSetting,
+  listInputSettings,
+} from "../../resources/framework/secrets/step-secrets.ts";
 import { warningAt } from "../../resources/framework/setting-diagnostics.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -30,7 +34,7 @@ export function checkCertificates(
 ): readonly Diagnostic[] {
   const fields = getFields(config);
   if (kind.role !== "step" || fields === undefined || isFinal) return [];
-  if (isSkippedByCondition(fields) || fields.get("state")?.data === "absent") return [];
+  if (isSkippedByCondition(fields) || declaresAbsence(fields)) return [];
   const warnings = listInputSettings(kind).flatMap((setting) => {
     const value = fields.get(setting);
     if (value === undefined || value.data === null) return [];

@@ -1,6 +1,7 @@
 /** @module Finds the secrets among the settings of a step, whatever its kind. */
 
 import { memoize } from "../../../values/memoize.ts";
+import type { ResourceAttributesAndBlocks } from "../../../values/nested-values.ts";
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { isPlainObject } from "../../../values/plain-data.ts";
 import { containsPrivateKey } from "../../../values/secrets/private-keys.ts";
@@ -28,6 +29,10 @@ export function listSecrets(kind: StepKind, object: PlainObject): readonly StepS
       return hasPrivateKey ? { setting, hasPrivateKey } : [];
     });
 }
+
+/** Checks whether a step removes its object, so that the content of its settings is not delivered. */
+export const declaresAbsence = (fields: ResourceAttributesAndBlocks): boolean =>
+  fields.get("state")?.data === "absent";
 
 /** Returns the names of the settings that a configuration can set, apart from those that all kinds share. */
 export const listInputSettings = memoize(({ settings }: StepKind): readonly string[] =>
