@@ -1,20 +1,32 @@
 locals {
-  members = { for name, member in circuit.keepalived.hosts : name => lookup(var.addresses, name, member.address) }
-}
-
-locals {
   is_ipv6 = strcontains(var.address, ":")
   path    = "/etc/keepalived/keepalived.conf"
   table   = "inet keepalived_handover"
   units   = [for name in var.services : can(regex("\\.(service|socket|target|mount)$", name)) ? name : "${name}.service"]
+
+  scripts = [for index, unit in local.units : <<-EOT
+    vrrp_script service_${index} {
+      script "/bin/systemctl is-active --quiet ${unit}"
+      interval 1
+      timeout 10
+    }
+  EOT
+  ]
+  tracking = "\n  track_script {\n${join("", formatlist("    service_%d\n", range(length(local.units))))}  }"
+
+  # The end of the address distinguishes the groups of hosts in one network.
+  router_id = coalesce(var.router_id, parseint("0${regex("[0-9a-fA-F]*$", var.address)}", local.is_ipv6 ? 16 : 10) % 255 + 1)
+
+  # For IPv6, the first address must be link-local (RFC 9568, section 5.2.9).
+  addresses = local.is_ipv6 ? [format("fe80::200:5eff:fe00:2%02x", local.router_id), var.address] : [var.address]
 }
 
 circuit "keepalived" {
   locals {
-    own   = local.members[host.name]
-    peers = { for name, address in local.members : name => address if name != host.name }
     interfaces = compact(concat([var.interface], [
-      for name, interface in host.facts.interfaces : name if anytrue([for address in interface.addresses : startswith(address, "${local.own}/")])
+      for name, interface in host.facts.interfaces : name if anytrue([
+        for own in interface.addresses : try(cidrhost(own, 0) == cidrhost("${var.address}/${split("/", own)[1]}", 0), false)
+      ])
     ]))
   }
 
@@ -28,11 +40,7 @@ circuit "keepalived" {
         error_message = "This module only supports Debian and Debian-based distributions."
       }
       precondition {
-        condition     = can(cidrhost("${local.own}/32", 0)) && strcontains(local.own, ":") == local.is_ipv6
-        error_message = "The hosts exchange VRRP packets between IP addresses of the same version as the floating address. Add this host's own address to the variable addresses."
-      }
-      precondition {
-        condition     = local.own != var.address
+        condition     = host.address != var.address
         error_message = "The floating address is the address of this host. Choose an address that no machine uses."
       }
     }
@@ -73,16 +81,15 @@ circuit "keepalived" {
     }
   }
 
-  # A host that receives no VRRP packets would take the address too.
+  # A host that receives no VRRP packets would take the address too. keepalived ignores packets from other networks.
   step "firewall" {
-    for_each = local.peers
     firewall_rule {
       protocol = "vrrp"
-      source   = each.value
     }
   }
 
   # With nopreempt, a host that returns does not take the address back, which would break the open connections.
+  # With multicast, a new host hears the holder without a change on that host.
   step "config" {
     file {
       path     = local.path
@@ -93,32 +100,14 @@ circuit "keepalived" {
           enable_script_security
           vrrp_version 3
         }
-        %{for index, unit in local.units~}
-        vrrp_script service_${index} {
-          script "/bin/systemctl is-active --quiet ${unit}"
-          interval 1
-          timeout 10
-        }
-        %{endfor~}
-        vrrp_instance floating {
+        ${join("", local.scripts)}vrrp_instance floating {
           interface ${element(concat(local.interfaces, [""]), 0)}
-          virtual_router_id ${var.router_id}
+          virtual_router_id ${local.router_id}
           state BACKUP
           nopreempt
-        %{if length(local.peers) > 0~}
-          unicast_src_ip ${local.own}
-          unicast_peer {
-            ${join("\n    ", values(local.peers))}
-          }
-        %{endif~}
           virtual_ipaddress {
-            ${var.address}
-          }
-        %{if length(local.units) > 0~}
-          track_script {
-            ${join("\n    ", formatlist("service_%d", range(length(local.units))))}
-          }
-        %{endif~}
+            ${join("\n    ", local.addresses)}
+          }${length(local.units) == 0 ? "" : local.tracking}
         }
       EOT
       owner    = "root"
@@ -129,7 +118,7 @@ circuit "keepalived" {
     lifecycle {
       precondition {
         condition     = length(local.interfaces) > 0
-        error_message = "No interface of this host has the address ${local.own}. Add its own address to the variable addresses."
+        error_message = "No interface of this host is in the network of ${var.address}. Correct the address, or set the variable interface."
       }
     }
   }
@@ -177,6 +166,7 @@ circuit "keepalived" {
     depends_on = [handler.reload]
     wait_for {
       command  = <<-EOT
+        ip neighbour flush to ${var.address}
         ping -c 1 -W 1 ${var.address} >/dev/null 2>&1 || ip neighbour show ${var.address} nud reachable | grep -q . ||
           { echo "No host holds ${var.address}. Start the tracked services before this module." >&2; exit 1; }
       EOT

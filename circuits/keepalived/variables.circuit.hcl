@@ -21,15 +21,8 @@ variable "services" {
   }
 }
 
-variable "addresses" {
-  description = "The hosts' own IP addresses in the network of the floating address, keyed by host name. A host without an entry uses host.address."
-  type        = map(string)
-  default     = {}
-  nullable    = false
-}
-
 variable "interface" {
-  description = "The interface for the floating address. By default, it is the one that has the host's own address."
+  description = "The interface for the floating address. By default, it is the one whose network contains the address."
   type        = string
   default     = null
 
@@ -40,13 +33,12 @@ variable "interface" {
 }
 
 variable "router_id" {
-  description = "The VRRP router ID. Change it only to match hosts that already run keepalived."
+  description = "The VRRP router ID, which no other group of hosts or routers in the network may use. By default, it is derived from the end of the address."
   type        = number
-  default     = 51
-  nullable    = false
+  default     = null
 
   validation {
-    condition     = var.router_id >= 1 && var.router_id <= 255 && floor(var.router_id) == var.router_id
+    condition     = contains(range(1, 256), coalesce(var.router_id, 1))
     error_message = "The router_id must be a whole number between 1 and 255."
   }
 }

@@ -1,14 +1,9 @@
 variables {
   address   = "192.0.2.10"
-  addresses = { first = "192.0.2.1", second = "192.0.2.2" }
   interface = "eth1"
 }
 
 host "first" {
-  mock { system = "debian-12" }
-}
-
-host "second" {
   mock { system = "debian-12" }
 }
 
@@ -40,14 +35,15 @@ run "rejects_invalid_values" {
   expect_failures = [var.address, var.services, var.router_id]
 }
 
-run "rejects_the_address_of_a_host" {
+run "rejects_an_address_outside_the_networks_of_the_host" {
   hosts = ["first"]
 
   variables {
-    address = "192.0.2.1"
+    address   = "203.0.113.10"
+    interface = null
   }
 
-  expect_failures = [step.supported]
+  expect_failures = [step.config]
 }
 
 run "rejects_other_distributions" {

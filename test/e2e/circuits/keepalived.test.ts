@@ -1,4 +1,5 @@
 /** Tests `conn3x//keepalived` behind a firewall. The kernel's addresses are the oracle. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
@@ -55,5 +56,38 @@ describeLab("keepalived", { timeout: 600_000 }, () => {
     await project.apply();
     await expectHolder(undefined);
     expect(await web1.must("nft list ruleset")).not.toMatch(/vrrp|112|handover/);
+  });
+
+  test.each([
+    { version: "IPv4", floating: "198.51.100.10", own: "198.51.100.NUMBER/24" },
+    // Unlike real hosts, those of the lab have no link-local address.
+    { version: "IPv6", floating: "2001:db8::10", own: "2001:db8::NUMBER/64 fe80::NUMBER/64" },
+  ])("keeps an $version address in place while another host joins and leaves", async ({ floating, own }) => {
+    const [web1, web2] = lab.hosts;
+    const project = await createServerProject(lab.lab, lab.hosts);
+    for (const [index, host] of lab.hosts.entries())
+      await host.must(
+        `for own in ${own.replaceAll("NUMBER", `${index + 1}`)}; do ip address add $own dev host0; done`,
+      );
+    const body = `module "firewall" { source = "conn3x//firewall" }
+      module "keepalived" {
+        source           = "conn3x//keepalived"
+        address          = "${floating}"
+        replace_existing = true
+      }`;
+    const readState = (host: LabHost) =>
+      host.must("journalctl -u keepalived -o cat -n 200 | grep -o 'Entering .* STATE' | tail -n 1");
+
+    project.configure(body, [web1]);
+    await project.apply();
+    project.configure(body);
+    await project.apply("-limit=web2");
+    // A host that does not hear the holder takes the address after 3.6 seconds.
+    await sleep(5000);
+    expect(await readState(web2)).toBe("Entering BACKUP STATE\n");
+    project.configure(body, [web1]);
+    await project.apply();
+    expect(await web1.must(`ip -o address show to ${floating}`)).toContain(floating);
+    await project.destroy();
   });
 });
