@@ -91,7 +91,7 @@ circuit "postgresql" {
   # condition instead, so they keep their objects while it is false. Independent servers have no instance of this step,
   # because it would make each host wait for the others.
   step "mismatch" {
-    for_each = toset(local.is_replicated ? ["servers"] : [])
+    for_each = local.replication_instances
     query {
       run = "printf %s \"$MISMATCH\""
       environment = {
@@ -162,8 +162,10 @@ circuit "postgresql" {
     }
   }
 
+  # This step and the guard have no instance without replication, because a live condition would keep their files.
   step "replication_password" {
-    when = local.replicates
+    for_each = local.replication_instances
+    when     = local.matches
     file {
       path           = local.password_file
       secret_content = "*:*:*:replicator:${replace(coalesce(var.replication_password, "-"), "/[:\\\\]/", "\\$0")}\n"
@@ -244,7 +246,8 @@ circuit "postgresql" {
 
   # An old primary must not accept writes after a failover. The + runs the check as root.
   step "guard" {
-    when = local.replicates
+    for_each = local.replication_instances
+    when     = local.matches
     systemd_unit {
       name    = "${local.unit}.service"
       drop_in = "replication"
@@ -264,7 +267,7 @@ circuit "postgresql" {
   step "rebuilt" {
     description = "clones a rebuilt host before it accepts connections"
 
-    when = local.replicates
+    when = local.replicates && host.name != local.primary
     command {
       argv   = [local.replication_tool, "clone", local.primary]
       unless = "${local.is_in_use} || ! ${local.replication_tool} can-clone ${local.primary}"
@@ -394,7 +397,7 @@ circuit "postgresql" {
     command {
       run = <<-EOT
         [ "$(${local.query} 'SELECT count(*) FROM pg_settings WHERE pending_restart')" != 0 ] || exit 0
-        since=$(date +%s)
+        ${local.is_replicated ? "${local.replication_tool} await-limits || exit\n" : ""}since=$(date +%s)
         systemctl restart ${local.unit} || { journalctl -q -o cat -u ${local.unit} --since "@$since" | tail -n 20 >&2; exit 1; }
       EOT
       cwd = "/"
@@ -466,10 +469,21 @@ circuit "postgresql" {
     }
   }
 
+  # The access rules only apply to new connections.
+  step "members" {
+    description = "makes the standbys log in again, which disconnects a removed one"
+
+    when = local.is_replicated
+    command {
+      argv     = [local.replication_tool, "disconnect"]
+      triggers = { access = step.access.revision }
+    }
+  }
+
   step "standby" {
     when = local.replicates
     custom {
-      name   = "copy of the primary in ${local.data_directory}"
+      name   = "replicated data in ${local.data_directory}"
       read   = local.is_in_use
       create = "${local.replication_tool} clone ${local.primary}"
     }

@@ -6,6 +6,8 @@ locals {
 }
 
 locals {
+  replication_instances = toset(local.is_replicated ? ["servers"] : [])
+
   replication_tool = "/usr/local/sbin/postgresql-replication"
   password_file    = "/etc/postgresql-common/replicator.pgpass"
 
@@ -18,9 +20,10 @@ locals {
 
   peer_login = "port=${var.port} user=replicator passfile=${local.password_file} sslmode=require connect_timeout=2"
 
+  # A standby ignores connect_timeout, so it needs tcp_user_timeout to get past a dead host.
   # Without replication slots, a dead standby cannot retain more WAL than a living one. A copy uses a temporary slot.
   replication_settings = local.is_replicated ? {
-    primary_conninfo            = "host=${join(",", values(local.members))} ${local.peer_login} target_session_attrs=read-write"
+    primary_conninfo            = "host=${join(",", values(local.members))} ${local.peer_login} tcp_user_timeout=5000 target_session_attrs=read-write"
     wal_keep_size               = var.replication.retained_wal
     max_slot_wal_keep_size      = var.replication.retained_wal
     wal_retrieve_retry_interval = "1s"
@@ -70,7 +73,7 @@ locals {
   # The first case that applies describes the mismatch.
   mismatches = compact([
     length(local.systems) <= 1 ? "" : "${join(" and ", keys(local.clusters))} do not hold copies of one cluster. Where the data is not needed, run \"pg_dropcluster --stop ${var.major_version} main\".",
-    length(local.primaries) <= 1 ? "" : "${local.found}. Stop the server whose writes you can spare, and run the switchover procedure for the other one.",
+    length(local.primaries) <= 1 ? "" : "Stop the server whose writes you can spare, and run the switchover procedure for the other one: ${local.found}.",
     length(local.clusters) == 0 || contains(local.primaries, local.primary) ? "" : (
       length(local.primaries) > 0
       ? "Set replication.primary = \"${element(concat(local.primaries, [""]), 0)}\", because ${local.found}."

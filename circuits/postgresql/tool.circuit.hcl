@@ -120,6 +120,9 @@ locals {
       sql CHECKPOINT && position=$(to_number "$(sql 'SELECT pg_current_wal_flush_lsn()')") || exit
       has_caught_up() { read_peer "$target" && [ "$peer_role $peer_system" = "standby $system" ] && [ "$peer_position" -ge "$position" ]; }
       retry 30 has_caught_up || fail "$target is not a standby that has caught up, so $self stays the primary."
+      # The target could not tell a silent standby from a primary, and would refuse its promotion.
+      find_successor
+      [ -z "$silent" ] || fail "No answer from$silent, so $self stays the primary. Start that server, or remove its host from the circuit and apply."
       pg touch "$data/standby.signal" && rm -f ${local.confirmed_marker} || exit
       systemctl stop ${local.unit} && systemctl --no-block start ${local.unit}
     }
@@ -165,6 +168,23 @@ locals {
       start_standby
     }
 
+    # A standby cannot start with lower limits than the primary's, so it must first receive a decrease from the primary.
+    has_limits() {
+      for limit in max_connections max_worker_processes max_wal_senders max_prepared_transactions max_locks_per_transaction; do
+        required=$(control "$(echo "$limit" | sed s/transaction/xact/) setting") || exit
+        [ "$(pg ${local.bin_directory}/postgres -D ${local.config_directory} -C "$limit")" -ge "$required" ] || return
+      done
+    }
+    await_limits() {
+      read_own
+      [ "$role" != standby ] || retry 60 has_limits || fail "The primary still has a higher $limit. Apply the primary first."
+    }
+
+    disconnect() {
+      is_running || return 0
+      sql "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE usename = 'replicator' AND application_name <> 'pg_basebackup'" >/dev/null
+    }
+
     # A standby that has replayed all that it has received has no lag, however old the last transaction is.
     metrics() {
       directory=/var/lib/prometheus/node-exporter
@@ -180,8 +200,9 @@ locals {
 
     case $action in
       status) describe ;;
+      await-limits) await_limits ;;
       can-clone) answers_as_primary "$target" ;;
-      prepare | confirm | guard | clone | demote | promote | rejoin | metrics) "$action" ;;
+      prepare | confirm | guard | clone | demote | promote | rejoin | disconnect | metrics) "$action" ;;
       *) fail "usage: postgresql-replication status" ;;
     esac
   EOT

@@ -31,7 +31,11 @@ export const testsByFolder = {
   "circuits/logrotate": ["integration/cli/circuits", "e2e/circuits/logrotate"],
   "circuits/mail_relay": ["integration/cli/circuits", "e2e/circuits/mail-relay"],
   "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],
-  "circuits/postgresql_switchover": ["integration/cli/circuits", "e2e/circuits/replication"],
+  "circuits/postgresql_switchover": [
+    "integration/cli/circuits",
+    "e2e/circuits/replication",
+    "e2e/circuits/two-standbys",
+  ],
   "circuits/prometheus": ["integration/cli/circuits", "e2e/circuits/prometheus"],
   "circuits/release": [
     "integration/cli/circuits",

@@ -39,8 +39,8 @@ it("compiles the production example without the settings that its hosts do not h
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
-      "rootLines": 725,
-      "tryCalls": 118,
+      "rootLines": 732,
+      "tryCalls": 124,
     }
   `);
   expect(root).not.toMatch(/bastion|conn3x_when/);
