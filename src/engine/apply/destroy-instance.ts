@@ -12,7 +12,7 @@ import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter } from "../event.ts";
 import { isFinalRun, objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
-import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
+import { failedDeletionAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
 import {
   type ApplyContext,
   emitApplyStart,
@@ -142,11 +142,11 @@ const requestDelete = (
     plannedPrivate: decision.action === "delete" ? plannedPrivate : existing!.private,
   });
 
-const unreachableHostError = ({ subject }: PlannedInstance): Diagnostic =>
+const unreachableHostError = ({ subject, existing }: PlannedInstance): Diagnostic =>
   errorDiagnostic(
     "host-object-removal-failed",
     "Failed to remove objects from an unreachable host",
-    goneHostAdvice(subject),
+    failedDeletionAdvice(subject, existing!.object),
   );
 
 /**

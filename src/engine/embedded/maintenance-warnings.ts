@@ -1,11 +1,13 @@
 /** @module Reports hosts that are in maintenance, and changes that would happen without a `before` action. */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { describeStoredHost, isDelegated } from "../../core/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   drainsRemovedHost,
   getActionPhase,
   runsBeforeAction,
 } from "../../revision/handlers/maintenance-change.ts";
+import { displayName } from "../../values/step-name.ts";
 import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -18,7 +20,8 @@ import {
 } from "../maintenance/hosts-in-maintenance.ts";
 import { describeProcedureMaintenance } from "../maintenance/procedure-maintenance.ts";
 import { isApplied, isPlannedAsSkipped } from "../maintenance/rollout-priority.ts";
-import { findNewBeforeActions, isActiveBeforeAction, selectTriggered } from "../plan/new-before-actions.ts";
+import { findNewBeforeActions, getCircuitOnHost, isActiveBeforeAction, selectTriggered } from "../plan/new-before-actions.ts";
+import { goneTargetAdvice } from "../plan/stored/gone-target-advice.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { getResourceAddress } from "../step-address.ts";
 
@@ -62,6 +65,7 @@ export function checkMaintenance(
         `This plan runs the maintenance of another circuit on ${hosts} while ${block} is unfinished there. If both use the same load balancer, finish that circuit first: select it with -step 'CIRCUIT/*', and omit -engine.`,
     ),
     ...checkNewActions(plan, loaded),
+    ...checkTargetDeletions(plan),
     ...warnPerBlock(
       listHostsOfActions(selectTriggered(excluded, plan.changes, loaded)),
       "maintenance-not-selected",
@@ -104,6 +108,30 @@ function checkNewActions(
   ];
 }
 
+/**
+ * Refuses to drain a host that stays in its circuit while one of its objects must be deleted on an unreachable `run_on`
+ * target. The deletion would fail, and the `after` actions would not return the host to service.
+ */
+function checkTargetDeletions({ changes }: Plan): readonly Diagnostic[] {
+  const failing = changes.filter(
+    ({ unreached, decision, before }) =>
+      unreached && decision.action === "delete" && decision.keeps === undefined && isDelegated(before),
+  );
+  if (failing.length === 0) return [];
+  const drained = listStayingHosts(changes).intersection(new Set(changes.filter(runsBeforeAction).map(getCircuitOnHost)));
+  const byTarget = Map.groupBy(
+    failing.filter((deletion) => drained.has(getCircuitOnHost(deletion))),
+    ({ before }) => describeStoredHost(before),
+  );
+  return [...byTarget.values()].map(([first]) =>
+    errorDiagnostic(
+      "removed-target-unreachable",
+      "Cannot remove an object from an unreachable run_on target",
+      `This plan removes ${displayName(first!)}, whose target is unreachable. The apply would take ${first!.host} out of service, and then fail before its "after" actions. ${goneTargetAdvice(first!.before)}`,
+    ),
+  );
+}
+
 /** Returns the actions that drain removed hosts, for each circuit that gains hosts and keeps none in service. */
 const selectCompleteReplacements = (changes: readonly PlannedChange[]): readonly PlannedChange[] =>
   [
@@ -119,20 +147,22 @@ const selectCompleteReplacements = (changes: readonly PlannedChange[]): readonly
     return isReplaced ? actions.filter((one) => drainsRemovedHost(one) && !hosts.has(one.host)) : [];
   });
 
+/** Returns the hosts that stay in their circuits, as keys from `getCircuitOnHost`. */
+const listStayingHosts = (changes: readonly PlannedChange[]): ReadonlySet<string> =>
+  new Set(changes.filter(({ after }) => !isNull(after)).map(getCircuitOnHost));
+
 /** Returns the hosts in maintenance that stay in their circuit, although all their `after` actions are removed or disabled. */
 function selectAbandoned({ changes, isPartial }: Plan): readonly HostInMaintenance[] {
   // A partial plan does not show which actions are missing from the state.
   const pending = isPartial ? [] : findHostsInMaintenance(changes);
   if (pending.length === 0) return [];
-  const staying = new Set(
-    changes.flatMap(({ circuit, host, after }) => (isNull(after) ? [] : `${circuit} ${host}`)),
-  );
+  const staying = listStayingHosts(changes);
   const active = changes.filter(
     (change) => getActionPhase(change) === "after" && !isNull(change.after) && !isPlannedAsSkipped(change),
   );
   const configured = new Set(listHostsOfActions(active).map(getMaintenanceKey));
   return pending.filter(
-    (one) => staying.has(`${one.circuit} ${one.host}`) && !configured.has(getMaintenanceKey(one)),
+    (one) => staying.has(getCircuitOnHost(one)) && !configured.has(getMaintenanceKey(one)),
   );
 }
 

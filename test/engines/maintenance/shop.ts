@@ -133,9 +133,13 @@ export function useProjects() {
   });
   afterEach(stopHost);
   const open = providerWorkspaces();
-  const env = { TF_CLI_CONFIG_FILE: "/dev/null" };
 
   return ({ mode, engine }: { readonly mode: Runner; readonly engine: Engine }) => {
+    const env: Record<string, string> = { TF_CLI_CONFIG_FILE: "/dev/null" };
+    /** Declares a machine as gone in the later runs of Conn3x. */
+    const forgetHost = (address: string): void => {
+      env.CONN3X_FORGET_HOSTS = address;
+    };
     const engineOption = mode === "driven" ? [`-engine=${engine.program}`] : [];
     const workspace = open(engine, {});
     const conn3x = async (...args: readonly string[]) => {
@@ -172,6 +176,6 @@ export function useProjects() {
         cwd: workspace.directory,
         env: { ...env, PATH: process.env.PATH, HOME: tmpdir() },
       });
-    return { workspace, conn3x, run, configure, apply, logOf, startApply };
+    return { workspace, conn3x, run, configure, apply, logOf, startApply, forgetHost };
   };
 }

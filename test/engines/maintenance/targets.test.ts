@@ -81,6 +81,8 @@ const members = (hosts: readonly string[], runOn: string, port = 80) =>
     handler "reload" {\n${runOn}\ncommand { run = "echo reload \${each.key} >>${inRoot("log")}" }\n}
     handler "announce" {\n${runOn}\n${command("announce", " ${each.key}")}\n}`,
   );
+const upstream = (runOn: string, name = "${each.key}") =>
+  `step "upstream" {\n${runOn}\nfile {\npath = "ROOT/${name}"\ncontent = "up"\n}\n}`;
 const listReloads = (log: readonly string[]) => log.filter((line) => line.startsWith("reload")).sort();
 
 describe.each(selectRunners("embedded", "plain"))("$title", { timeout: 600_000 }, (runner) => {
@@ -127,6 +129,25 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     ]);
     expect(await logOf(declare() + site(2, skipping))).toEqual([]);
   });
+
+  test.each([
+    ["a target leaves the list", upstream(skipping), upstream(skipping.replace(both, 'run_on = ["lb2"]'))],
+    ["a step with several targets is removed", upstream(skipping), ""],
+    ["a step with one target is removed", upstream('run_on = "lb1"', "lb1"), ""],
+  ])("drains no host for a deletion on a target that is down, if %s", async (_, before, after) => {
+    const { declare, lb1 } = await startBalancers();
+    const { logOf, configure, run, forgetHost } = createProject(runner);
+    const maintenance = actions('run_on = ["lb2"]');
+    await logOf(declare() + shop({ maintenance, more: before.replace("ROOT", inRoot(".")) }));
+    lb1.stop();
+    const edited = declare() + shop({ release: 2, maintenance, more: after.replace("ROOT", inRoot(".")) });
+    await configure(edited);
+    const output = await run(1, "apply", "-auto-approve");
+    expect(takeLog()).toEqual([]);
+    expect(output).toContain(`CONN3X_FORGET_HOSTS to 127.0.0.1:${lb1.port} `);
+    forgetHost(`127.0.0.1:${lb1.port}`);
+    expect(await logOf(edited)).toEqual(deploy("web1", "lb2"));
+  });
 });
 
 describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
@@ -146,6 +167,17 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     expect(takeLog()).toEqual(["web1 drain lb2"]);
     expect(output).toContain(`run_on target`);
     expect(output).not.toMatch(/-limit[= ]'!web1|-exclude=web1|web1 (?:is|was) (?:unreachable|not read)/);
+  });
+
+  test("names the target when a deletion on it fails", async () => {
+    const { declare, lb1 } = await startBalancers();
+    const { logOf, configure, run } = createProject(runner);
+    await logOf(declare() + members(["web1"], skipping));
+    lb1.stop();
+    await configure(declare() + members(["web1"], skipping.replace(both, 'run_on = ["lb2"]')));
+    const output = await run(1, "apply", "-auto-approve");
+    expect(output).toContain(`CONN3X_FORGET_HOSTS to 127.0.0.1:${lb1.port} `);
+    expect(output).not.toMatch(/If web1 no longer exists|set on_unreachable/);
   });
 
   test("keeps a skipped step and handler pending, also in the first apply", async () => {

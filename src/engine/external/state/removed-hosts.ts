@@ -14,7 +14,7 @@ export function warnAboutRemovedHosts(plan: Plan, isListed: (change: PlannedChan
   for (const change of plan.changes) {
     const { host, unread, decision } = change;
     if (isChangeOnGoneHost({ host, unread, decision }) && !isListed(change))
-      warnings.set(host, goneHostWarning(change));
+      warnings.set(host, goneHostWarning(change, change.before));
   }
   return { ...plan, diagnostics: [...plan.diagnostics, ...warnings.values()] };
 }

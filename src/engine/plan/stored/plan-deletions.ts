@@ -1,16 +1,17 @@
 /** @module Plans the deletion of stored instances that were removed from the configuration or are being destroyed. */
 
 import type { Configuration } from "../../../compiler/index.ts";
-import { asStoppedService } from "../../../core/index.ts";
+import { asStoppedService, isDelegated } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Decision, KeepOnHostReason, Reason } from "../../../revision/plan-decision.ts";
-import { isNull } from "../../../values/value.ts";
+import { isNull, type Value } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
 import { sortForDestroy } from "./destroy-order.ts";
+import { goneTargetAdvice } from "./gone-target-advice.ts";
 import { planDelete } from "./plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./refresh.ts";
 import { createHostRemovalTest } from "./removal-cause.ts";
@@ -85,7 +86,7 @@ export async function planDeletes(
     .map((one) => (planning.isUnsettled(one.resource, one.key) ? { ...one, unsettled: true } : one));
   for (const instance of planned)
     if (planning.refresh && isOnGoneHost(instance) && !isHostListed(loaded, instance.subject))
-      problems.report(goneHostWarning(instance.subject));
+      problems.report(goneHostWarning(instance.subject, instance.existing!.object));
   return sortForDestroy(planned, loaded);
 }
 
@@ -192,12 +193,16 @@ export const isChangeOnGoneHost = ({
 export const goneHostAdvice = ({ host }: Pick<InstanceIdentity, "host">): string =>
   `If ${host} no longer exists, set the environment variable CONN3X_FORGET_HOSTS to its address and apply again. Otherwise, restore access to it first.`;
 
-/** Returns the warning for an object that cannot be read from a host that was removed from the configuration. */
-export const goneHostWarning = (subject: InstanceIdentity): Diagnostic =>
+/** Returns the next step for a failed deletion. With `run_on`, the unreachable machine is the target and not the host. */
+export const failedDeletionAdvice = (subject: Pick<InstanceIdentity, "host">, stored: Value): string =>
+  isDelegated(stored) ? goneTargetAdvice(stored) : goneHostAdvice(subject);
+
+/** Returns the warning for an object of a host that was removed from the configuration, if it cannot be read. */
+export const goneHostWarning = (subject: InstanceIdentity, stored: Value): Diagnostic =>
   warningDiagnostic(
     "removed-host-unreachable",
-    "Failed to read a removed host",
-    `${subject.host} is no longer in the configuration, and the apply is likely to fail to destroy its objects. ${goneHostAdvice(subject)}`,
+    isDelegated(stored) ? "Failed to read the run_on target of a removed host" : "Failed to read a removed host",
+    `${subject.host} is no longer in the configuration, and the apply is likely to fail to destroy its objects. ${failedDeletionAdvice(subject, stored)}`,
     { host: subject.host! },
   );
 
