@@ -42,7 +42,12 @@ export function checkMaintenance(
   const inMaintenance = new Set(pending.map(getMaintenanceKey));
   const isInService = (action: PlannedChange) =>
     !listHostsOfActions([action]).some((one) => inMaintenance.has(getMaintenanceKey(one)));
-  const excluded = (plan.leftOut ?? []).filter(isActiveBeforeAction).filter(isInService);
+  const isOnSkippedTarget = (action: PlannedChange) =>
+    loaded.resources.get(getResourceAddress(action))?.resource.origin?.skipsDownTargets &&
+    plan.coverage?.downTargets?.includes(action.ownKey!);
+  const excluded = (plan.leftOut ?? []).filter(
+    (action) => isActiveBeforeAction(action) && isInService(action) && !isOnSkippedTarget(action),
+  );
   return [
     ...describeHostsInMaintenance(resumed, 'This plan runs the pending "after" actions.'),
     ...describeHostsInMaintenance(

@@ -176,6 +176,7 @@ export class PlanCombiner {
     const plan: Plan = {
       ...global,
       ...{ mode, changes, leftOut: this.#leftOut, isPartial: coverage !== undefined },
+      ...(coverage && { coverage }),
       ...{ outputs: [], diagnostics: [], stateChanged: false },
     };
     problems.reportAll([

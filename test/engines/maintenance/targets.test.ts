@@ -120,6 +120,7 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     const { log, output } = await apply(declare() + site(2, skipping));
     expect(log).toEqual([...deploy("web1", "lb2"), ...deploy("web2", "lb2")]);
     expect(output).toContain("for lb1 stays pending");
+    expect(output).not.toContain("without being taken out of service");
     expect(await logOf(declare() + site(2, skipping))).toEqual([]);
     await lb1.start();
     const later = await logOf(declare() + site(2, skipping));
