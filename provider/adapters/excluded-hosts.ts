@@ -196,7 +196,7 @@ const neededChangeError = (type: string, object: Value): Diagnostic =>
   errorDiagnostic(
     "excluded-host-is-needed",
     "Other hosts need a change on an excluded host",
-    `This plan changes ${describeInstance(type, object)} on behalf of other hosts, because of run_on or run_once. They would continue without that change. Revert it until the host is back, or select another host for the step.`,
+    `This plan changes ${describeInstance(type, object)} on behalf of other hosts, because of run_on or run_once. They would continue without that change. Revert it until the host is back, or select another host for the step. If the host is in a run_on list with on_unreachable = "skip", run "conn3x apply" instead, with or without -engine, because a direct run never skips a target.`,
   );
 
 const unmarkedSecretError = (type: string, object: Value, path: string): Diagnostic =>

@@ -218,3 +218,23 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     expect(takeLog()).toEqual(deploy("web1", "lb2"));
   });
 });
+
+describe.each(selectRunners("plain"))("$title", { timeout: 600_000 }, (runner) => {
+  test("advises a command that deploys without a target that is down", async () => {
+    const { declare, lb1 } = await startBalancers();
+    const { logOf, configure, run, conn3x } = createProject(runner);
+    const release = (number: number) => declare() + site(number, skipping, ["web1"]);
+    await logOf(release(1));
+    lb1.stop();
+    await configure(release(2));
+    const advice = (await run(1, "plan")).replace(/\s+/g, " ");
+    expect(advice).toContain('"conn3x apply -engine=tofu"');
+    expect(advice).not.toContain("exclude_hosts");
+
+    await configure(`provider "conn3x" {\nexclude_hosts = ["lb1"]\n}\n${release(2)}`);
+    expect((await run(1, "plan")).replace(/\s+/g, " ")).toContain('run "conn3x apply" instead');
+    const outcome = await conn3x("apply", "-auto-approve", `-engine=${runner.engine.program}`);
+    expect(outcome.status, outcome.output).toBe(0);
+    expect(takeLog()).toEqual(deploy("web1", "lb2"));
+  });
+});
