@@ -100,6 +100,17 @@ test.each(["", 'rollout {\nfirst = ["b"]\n}\n'])(
   },
 );
 
+test("advises -run-once-on in a plain apply whose first host is down", async () => {
+  const project = memoryProject(["b", "c"]);
+  project.write(circuit(release)("bc"));
+  await project.apply("one");
+  project.hosts.get("b")!.isDown = true;
+  expect((await project.apply("one")).problems.join()).not.toContain("-run-once-on");
+  expect((await project.apply("two")).problems.join()).toContain("pass -limit='!b' -run-once-on=c.");
+  const { problems, on } = await project.apply("two", { limit: ["!b"], runOnceOn: "c" });
+  expect([problems, on("c")]).toEqual([[], "migrate"]);
+});
+
 test("starts a rollout with the host of -run-once-on, and rejects a host without such steps", async () => {
   const project = memoryProject(["a", "b", "c"]);
   project.write(circuit(`${migration}${thingStep("page")}rollout {\nfirst = ["b"]\n}\n`)("abc"));

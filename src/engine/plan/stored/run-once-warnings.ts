@@ -1,5 +1,5 @@
 /**
- * @module Warns if a `run_once` step will not run at all, because its assigned host is excluded from the run or its
+ * @module Warns if a `run_once` step will not run at all, because its assigned host is excluded or unreachable, or its
  * `when` condition is false there. Unlike Ansible, Conn3x does not move the step to the first selected host. It also
  * warns if a step runs again because it moves to another host.
  */
@@ -10,6 +10,7 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
+import { isIdle } from "../../../revision/forecast.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { instanceAddress } from "../../../values/address.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
@@ -81,6 +82,13 @@ export function runOnceWarnings(
             `This run will skip the step. If the selected hosts depend on it, apply the configuration to ${host} first${names.isExternal ? "" : ", or move the step to a selected host with -run-once-on=HOST"}.`,
           );
     }
+    const canMove = !names.isExternal && resource.origin!.runOn === undefined;
+    const substitute = canMove ? findSubstituteHost(resource.address, changes) : undefined;
+    if (substitute !== undefined)
+      return warning(
+        "which is unreachable",
+        `The step will fail unless ${host} is back by then. To run it on another host instead, pass -limit='!${host}' -run-once-on=${substitute}.`,
+      );
     const other = findOtherEnabledHost(step, host, loaded, scopes);
     if (other === undefined) return [];
     return warning(
@@ -89,6 +97,24 @@ export function runOnceWarnings(
     );
   });
   return [...skipped, ...warnAboutMoves(plan, runOnceSteps, loaded, names)];
+}
+
+/** Returns a reachable host of the same circuit, if a step has a pending change on an unreachable host. */
+function findSubstituteHost(step: string, changes: readonly PlannedChange[]): string | undefined {
+  const unreached = changes.filter((change) => change.unreached);
+  const pending = unreached.find(
+    (change) =>
+      getResourceAddress(change) === step &&
+      !isNull(change.after) &&
+      !isIdle(change.decision) &&
+      change.decision.action !== "none",
+  );
+  if (pending === undefined) return undefined;
+  const down = new Set(unreached.map(({ host }) => host));
+  return changes.find(
+    ({ circuit, role, host, after }) =>
+      circuit === pending.circuit && role === "step" && !isNull(after) && !down.has(host),
+  )?.host;
 }
 
 /**
