@@ -85,17 +85,20 @@ describe("progressLine", () => {
     expect(progressLine(event, { ...options, ...more })).toBe(`${name}: Created after 0.0s\n`);
   });
 
-  it("names the step that caused another one to be skipped", () => {
-    const event = {
-      kind: "apply_skipped",
-      subject: handler,
-      because: `${file.address} failed`,
-      at: 0,
-    } as const;
-    expect(progressLine(event, { ...options, instances: [handler, file] })).toBe(
-      `${handlerName}: Not applied: ${fileName} failed\n`,
-    );
-  });
+  it.each(["", "it comes last, and "])(
+    "names the step that caused another one to be skipped after %j",
+    (start) => {
+      const event = {
+        kind: "apply_skipped",
+        subject: handler,
+        because: `${start}${file.address} failed`,
+        at: 0,
+      } as const;
+      expect(progressLine(event, { ...options, instances: [handler, file] })).toBe(
+        `${handlerName}: Not applied: ${start}${fileName} failed\n`,
+      );
+    },
+  );
 
   it("omits start events on an interactive terminal", () => {
     expect(

@@ -132,8 +132,8 @@ function subjectText(
  * the step's display name. JSON output keeps the address.
  */
 function skipReason(because: string, options: ProgressOptions): string {
-  const cause = options.instances?.find(({ address }) => because.startsWith(`${address} `));
-  return cause === undefined ? because : nameInPlan(cause, options) + because.slice(cause.address.length);
+  const cause = options.instances?.find(({ address }) => ` ${because}`.includes(` ${address} `));
+  return cause === undefined ? because : because.replace(cause.address, () => nameInPlan(cause, options));
 }
 
 type ChangeEffectLookup = ProgressOptions["effects"];
