@@ -324,7 +324,8 @@ export const sshBlock: BlockSchema = {
     ),
     login: string({
       optional: true,
-      internal: { from: "place", describeEdit: () => "its login" },
+      // A circuit also gets this key when it gains a `rollout` block, for example.
+      internal: { from: "place", describeEdit: () => "its login or a setting of its circuit" },
       hostEffect: false,
       description:
         "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. It also identifies the host for `on_host_removed`. Conn3x sets it when it compiles a circuit.",
