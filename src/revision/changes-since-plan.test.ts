@@ -115,3 +115,22 @@ test.each([
     expect(findChangesSincePlan({ description: "", attributes, blocks: {} }, objects)).toEqual(moved);
   },
 );
+
+test("tolerates a change of a changeable fact, but not of a stable one", () => {
+  const fact = { computed: true, observed: true, description: "" } as const;
+  const facts: BlockSchema = {
+    description: "",
+    attributes: { address: string({ ...fact, changeable: true }), os: string(fact) },
+    blocks: {},
+  };
+  const gather = (address: string, os: string): ResourceAttributesAndBlocks =>
+    new Map([
+      ["address", stringValue(address)],
+      ["os", stringValue(os)],
+    ]);
+  const prior = gather("192.0.2.1", "debian");
+  const compare = (now: ResourceAttributesAndBlocks) =>
+    findChangesSincePlan(facts, { prior, planned: prior, now });
+  expect(compare(gather("192.0.2.2", "debian"))).toBeUndefined();
+  expect(compare(gather("192.0.2.2", "rhel"))).toEqual(["os"]);
+});

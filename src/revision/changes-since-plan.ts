@@ -26,6 +26,7 @@ export interface PriorPlannedCurrentValues {
  *
  * - Every changed attribute already has its planned value.
  * - The changed setting is externally managed (rule D5), or an unprivileged user can change it.
+ * - The attribute is a changeable fact, such as the host's addresses. The apply does not overwrite it.
  * - An object that the plan deletes is already gone.
  *
  * @returns undefined if the apply can proceed, or an empty list if the object is unexpectedly missing
@@ -40,6 +41,7 @@ export function findChangesSincePlan(
     ([name, value]) =>
       !externallyManaged.has(name) &&
       !schema.attributes[name]?.volatile &&
+      !schema.attributes[name]?.changeable &&
       !schema.attributes[name]?.userEditable &&
       !valuesEqual(value, prior.get(name)!) &&
       !(isContentPlaceholder(value) && hasSameHash(prior, now)),
