@@ -3,7 +3,12 @@
  * latter, OpenTofu and Terraform would skip the later steps and handlers on all hosts.
  */
 
-import { isConnectionFailure, isDelegated, type Provider, unavailableHostError } from "../../src/core/index.ts";
+import {
+  isConnectionFailure,
+  isDelegated,
+  type Provider,
+  unavailableHostError,
+} from "../../src/core/index.ts";
 import { formatEndpoint, getDeclaredRoute, getSshBlock } from "../../src/host/login/index.ts";
 import type { DeclaredRoute } from "../../src/values/host-identifiers.ts";
 import { isNull } from "../../src/values/value.ts";

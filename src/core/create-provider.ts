@@ -205,7 +205,11 @@ export function createProvider({
       const advised = withBecomeAdvice(
         context.configured.now,
         request,
-        withTargetFailures(addCopyReports(context, copyReports, response), isNull(planned) ? prior : planned, isNull(planned)),
+        withTargetFailures(
+          addCopyReports(context, copyReports, response),
+          isNull(planned) ? prior : planned,
+          isNull(planned),
+        ),
       );
       const diagnostics = [
         ...advised.diagnostics.map(withoutFailureCause),

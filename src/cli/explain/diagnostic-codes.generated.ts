@@ -672,6 +672,7 @@ export const diagnosticCodes: readonly string[] = [
   "removed-host-unidentified",
   "removed-host-unreachable",
   "removed-object-still-declared",
+  "removed-target-unreachable",
   "renamed-step-would-run-again",
   "replace-address-not-found",
   "replacement-skipped",

@@ -20,7 +20,12 @@ import {
 } from "../maintenance/hosts-in-maintenance.ts";
 import { describeProcedureMaintenance } from "../maintenance/procedure-maintenance.ts";
 import { isApplied, isPlannedAsSkipped } from "../maintenance/rollout-priority.ts";
-import { findNewBeforeActions, getCircuitOnHost, isActiveBeforeAction, selectTriggered } from "../plan/new-before-actions.ts";
+import {
+  findNewBeforeActions,
+  getCircuitOnHost,
+  isActiveBeforeAction,
+  selectTriggered,
+} from "../plan/new-before-actions.ts";
 import { goneTargetAdvice } from "../plan/stored/gone-target-advice.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { getResourceAddress } from "../step-address.ts";
@@ -123,7 +128,9 @@ function checkTargetDeletions({ changes }: Plan): readonly Diagnostic[] {
       unreached && decision.action === "delete" && decision.keeps === undefined && isDelegated(before),
   );
   if (failing.length === 0) return [];
-  const drained = listStayingHosts(changes).intersection(new Set(changes.filter(runsBeforeAction).map(getCircuitOnHost)));
+  const drained = listStayingHosts(changes).intersection(
+    new Set(changes.filter(runsBeforeAction).map(getCircuitOnHost)),
+  );
   const byTarget = Map.groupBy(
     failing.filter((deletion) => drained.has(getCircuitOnHost(deletion))),
     ({ before }) => describeStoredHost(before),

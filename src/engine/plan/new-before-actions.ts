@@ -58,7 +58,8 @@ const isNew = ({ before }: PlannedChange): boolean => isNull(before) || wasSkipp
 const listBlocks = (actions: Parameters<typeof listHostsOfActions>[0]): ReadonlySet<string> =>
   new Set(listHostsOfActions(actions).map(getMaintenanceKey));
 
-export const getCircuitOnHost = ({ circuit, host }: Pick<PlannedChange, "circuit" | "host">): string => `${circuit} ${host}`;
+export const getCircuitOnHost = ({ circuit, host }: Pick<PlannedChange, "circuit" | "host">): string =>
+  `${circuit} ${host}`;
 
 const isConfiguredMember = (change: PlannedChange): boolean =>
   !isNull(change.after) && change.type !== maintenanceRecordType && getActionPhase(change) === undefined;

@@ -201,7 +201,9 @@ export const failedDeletionAdvice = (subject: Pick<InstanceIdentity, "host">, st
 export const goneHostWarning = (subject: InstanceIdentity, stored: Value): Diagnostic =>
   warningDiagnostic(
     "removed-host-unreachable",
-    isDelegated(stored) ? "Failed to read the run_on target of a removed host" : "Failed to read a removed host",
+    isDelegated(stored)
+      ? "Failed to read the run_on target of a removed host"
+      : "Failed to read a removed host",
     `${subject.host} is no longer in the configuration, and the apply is likely to fail to destroy its objects. ${failedDeletionAdvice(subject, stored)}`,
     { host: subject.host! },
   );
