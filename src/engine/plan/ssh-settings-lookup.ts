@@ -3,6 +3,7 @@
  * the state whenever it can be evaluated before planning.
  */
 
+import { isDelegated } from "../../core/index.ts";
 import { getEndpoint, type SshEndpoint, trustSettings } from "../../host/login/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { InstanceKey } from "../../values/address.ts";
@@ -154,6 +155,8 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
           return withSharedTrust(withStoredStepSettings(old, login), listLogins);
       const renamed = byEndpoint(circuit).get(endpoint);
       if (renamed !== undefined) return withStoredStepSettings(old, renamed);
+      // Another port of the same address leads to the host itself or to another target.
+      if (isDelegated(stored)) return undefined;
       // The removal itself may close the old port. It checks that the new one leads to the same machine.
       const [moved] = listLogins();
       const isSame = (name: string) => getPath(moved!, at(name))?.data === getPath(old, at(name))?.data;

@@ -223,7 +223,10 @@ describe.each(selectRunners("plain"))("$title", { timeout: 600_000 }, (runner) =
   test("advises a command that deploys without a target that is down", async () => {
     const { declare, lb1 } = await startBalancers();
     const { logOf, configure, run, conn3x } = createProject(runner);
-    const release = (number: number) => declare() + site(number, skipping, ["web1"]);
+    const step = upstream(skipping).replace("ROOT", inRoot("."));
+    const release = (number: number) =>
+      declare() +
+      shop({ release: number, maintenance: actions(skipping), more: step.replace('"up"', `"${number}"`) });
     await logOf(release(1));
     lb1.stop();
     await configure(release(2));
