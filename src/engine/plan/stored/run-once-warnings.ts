@@ -4,7 +4,7 @@
  * warns if a step runs again because it moves to another host.
  */
 
-import { repeatsResult } from "../../../core/index.ts";
+import { isDelegated, repeatsResult } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -101,16 +101,20 @@ export function runOnceWarnings(
 
 /** Returns a reachable host of the same circuit, if a step has a pending change on an unreachable host. */
 function findSubstituteHost(step: string, changes: readonly PlannedChange[]): string | undefined {
-  const unreached = changes.filter((change) => change.unreached);
-  const pending = unreached.find(
+  // A command is not read, so only the other steps show that its host is down.
+  const unreached = changes.filter(
+    (change) => change.unreached && !isDelegated(isNull(change.after) ? change.before : change.after),
+  );
+  const down = new Set(unreached.map(({ host }) => host));
+  const pending = changes.find(
     (change) =>
+      down.has(change.host) &&
       getResourceAddress(change) === step &&
       !isNull(change.after) &&
       !isIdle(change.decision) &&
       change.decision.action !== "none",
   );
   if (pending === undefined) return undefined;
-  const down = new Set(unreached.map(({ host }) => host));
   return changes.find(
     ({ circuit, role, host, after }) =>
       circuit === pending.circuit && role === "step" && !isNull(after) && !down.has(host),
