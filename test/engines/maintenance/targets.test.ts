@@ -234,7 +234,7 @@ describe.each(selectRunners("plain"))("$title", { timeout: 600_000 }, (runner) =
     expect(advice).toContain('"conn3x apply -engine=tofu"');
     expect(advice).not.toContain("exclude_hosts");
 
-    await configure(`provider "conn3x" {\nexclude_hosts = ["lb1"]\n}\n${release(2)}`);
+    await configure(`provider "conn3x" {\nexclude_hosts = ["127.0.0.1:${lb1.port}"]\n}\n${release(2)}`);
     expect((await run(1, "plan")).replace(/\s+/g, " ")).toContain('run "conn3x apply" instead');
     const outcome = await conn3x("apply", "-auto-approve", `-engine=${runner.engine.program}`);
     expect(outcome.status, outcome.output).toBe(0);
