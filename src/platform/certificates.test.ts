@@ -31,8 +31,8 @@ it.each([
   [90, 28, false],
   [90, 22, true],
   [45, 14, false],
-  [6, 2, false],
-  [6, 1, true],
+  [45, 13, true],
+  [2, 2, true],
   [1, -1, true],
 ])("a certificate for %d days with %d left expires soon: %s", (lifetime, left, expected) => {
   expect(expiresSoon(certificate(lifetime, left), now)).toBe(expected);

@@ -12,7 +12,7 @@ export interface Certificate {
 
 const pemBlock = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----/g;
 
-const maxNoticeMilliseconds = 30 * 24 * 60 * 60 * 1000;
+const dayMilliseconds = 24 * 60 * 60 * 1000;
 
 /** Returns the certificates in a text, in their order. Other text and blocks that cannot be parsed are skipped. */
 export const listCertificates = (text: string): readonly Certificate[] =>
@@ -38,13 +38,14 @@ function parseCertificate(der: Buffer): readonly Certificate[] {
 }
 
 /**
- * Checks whether a certificate has expired, or has less than 30 days and less than a quarter of its lifetime left. ACME
- * clients renew when a third is left, so a certificate that is renewed on time never qualifies, however short its life.
+ * Checks whether a certificate has less than a quarter of its lifetime left, with a notice of at least 14 and at most 30
+ * days. ACME clients renew when a third is left, so a certificate for 45 days or more that is renewed on time never qualifies.
  */
 export function expiresSoon({ validFrom, expires }: Certificate, now: Date): boolean {
   const lifetime = expires.getTime() - validFrom.getTime();
   const remaining = expires.getTime() - now.getTime();
-  return remaining < Math.min(maxNoticeMilliseconds, lifetime / 4);
+  const notice = Math.max(14 * dayMilliseconds, Math.min(30 * dayMilliseconds, lifetime / 4));
+  return remaining < notice;
 }
 
 /**
