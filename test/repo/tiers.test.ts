@@ -45,6 +45,7 @@ test("only isolated tests mock a module", () => {
 
 /** Files that read the clock for another purpose than to assert a duration. */
 const clockReaders = {
+  "test/e2e/examples/row-writer.ts": "prints durations",
   "test/e2e/faults/interruption.test.ts": "kills a run after a fraction of its duration",
   "test/e2e/faults/lost-runner.ts": "kills a run after a fraction of its duration",
   "test/e2e/faults/lost-state-suite.ts": "kills a run after a fraction of its duration",
