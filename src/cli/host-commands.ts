@@ -40,6 +40,7 @@ import {
 import { unmanagedOptions } from "./command-line/unmanaged-options.ts";
 import { copiesOptions, copyIdArgument } from "./copies/copies-options.ts";
 import { fetchOptions, fetchPathArgument } from "./fetch/fetch-options.ts";
+import { healthOptions } from "./health/health-options.ts";
 
 /** The commands that read or change hosts. */
 export const hostCommands: readonly CommandDefinition[] = [
@@ -170,6 +171,15 @@ export const hostCommands: readonly CommandDefinition[] = [
       "This command shows the address, groups and circuits of each host. It connects to the hosts only with -check, and then exits with code 1 if a login fails.",
     options: [...hostListOptions, ...adHocOptions],
     load: async () => (await import("./commands/hosts.ts")).runHosts,
+  }),
+  command({
+    name: "health",
+    summary: "Show what needs attention on the hosts",
+    description:
+      "This command lists pending security updates, required reboots, outdated services, failed units, full file systems, wrong clocks and expiring certificates. It is read-only, needs root privileges and does not lock the state. " +
+      "The exit code is 1 if an error occurred, 2 if there is a finding, 3 if a host or a source could not be read, and 0 otherwise.",
+    options: [...healthOptions, ...adHocOptions, state, stateEngine],
+    load: async () => (await import("./commands/health.ts")).runHealth,
   }),
   command({
     name: "access",

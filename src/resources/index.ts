@@ -323,6 +323,11 @@ export { matchList as matchSudoersList, splitSudoersLines } from "./access/sudoe
 export { default as sshdSettingsLibrary } from "./access/shared/openssh/sshd-settings.sh";
 export { removeUnwantedLines, withLine } from "./edits/line/edit.ts";
 export { getJobKey, identifyUnmarkedJob } from "./services/cron/job.ts";
+export { listOutdatedServices, parseOutdatedServices } from "./software/package/shared/outdated-services.ts";
+export {
+  createSecurityUpdatesQuery,
+  type SecurityUpdates,
+} from "./software/package/security-updates.ts";
 
 // The core revokes the grants in these files for every kind.
 export { omitStatements, type Statement } from "./access/grants/grant-entry.ts";

@@ -10,6 +10,14 @@ export { surveyAccess } from "./access/survey-access.ts";
 export type { StoredInstance } from "./compare/claims.ts";
 export { listNamedPaths } from "./compare/directories.ts";
 export type { Finding } from "./finding.ts";
+export {
+  type HealthCheck,
+  type HealthFinding,
+  type HealthGap,
+  type HostHealth,
+  healthChecks,
+} from "./health/finding.ts";
+export { surveyHealth } from "./health/survey-health.ts";
 export { getCronProgram, listFindings } from "./list-findings.ts";
 export { groupKeys, isOrphaned, select, selectUnits } from "./select-objects.ts";
 export type * from "./survey.ts";

@@ -5,14 +5,19 @@ import { engine, flag, htmlOutOption, json, state, variableOptions } from "../co
 const statusFormat: SingleValueOptionSpec<"format"> = {
   kind: "value",
   name: "format",
-  value: "text|html",
-  check: oneOf("text", "html"),
-  description: "Output format: text (default) or an HTML page",
+  value: "text|html|prometheus",
+  check: oneOf("text", "html", "prometheus"),
+  description: "Output format: text (default), an HTML page, or metrics for Prometheus",
+};
+
+const statusOut: typeof htmlOutOption = {
+  ...htmlOutOption,
+  description: "Replace this file atomically with the page or the metrics, and print the normal output",
 };
 
 export const statusOptions = [
   statusFormat,
-  htmlOutOption,
+  statusOut,
   flag("expand", "List all findings and name every host"),
   state,
   engine("Engine that manages the state"),

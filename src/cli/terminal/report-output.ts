@@ -60,12 +60,16 @@ export async function withDocument(
   return writeDocument(terminal, text, file, code);
 }
 
-/** Returns an error if the options for a report conflict, or if its file is not writable. */
+/**
+ * Returns an error if the options for a report conflict, or if its file is not writable.
+ * @param fileFormat the format to suggest for `-out`
+ */
 export const checkDocumentOutput = (
   options: ReportFormatOptions,
   file: string | undefined,
+  fileFormat: "html" | "prometheus" = "html",
 ): Diagnostic | undefined =>
-  checkDocumentOptions(options, file) ?? (file === undefined ? undefined : checkWritable(file));
+  checkDocumentOptions(options, file, fileFormat) ?? (file === undefined ? undefined : checkWritable(file));
 
 /** Writes a report to a file or to standard output. Returns `code`, or 1 if the file cannot be written. */
 export async function writeDocument(
@@ -73,6 +77,7 @@ export async function writeDocument(
   text: string,
   file: string | undefined,
   code: ExitCode,
+  content: "HTML report" | "metrics" = "HTML report",
 ): Promise<ExitCode> {
   if (file === undefined) {
     terminal.data(text);
@@ -83,7 +88,7 @@ export async function writeDocument(
   } catch (error) {
     return reportFailure(terminal, writeFailedError(file, systemErrorSentence(error)));
   }
-  terminal.out(`\nSaved the HTML report to ${file}.\n`);
+  terminal.out(`\nSaved the ${content} to ${file}.\n`);
   return code;
 }
 
@@ -97,19 +102,21 @@ function reportFailure(terminal: Terminal, problem: Diagnostic): ExitCode {
 function checkDocumentOptions(
   options: ReportFormatOptions,
   file: string | undefined,
+  fileFormat: string,
 ): Diagnostic | undefined {
   const format = options.value("format");
-  if (isDocument(format) && options.flag("json"))
+  const isMetrics = format === "prometheus";
+  if ((isDocument(format) || isMetrics) && options.flag("json"))
     return errorDiagnostic(
       "conflicting-options",
       "Conflicting options",
       `-json and -format=${format} cannot be used together. Remove one of them.`,
     );
-  if (file === undefined || format === "html") return undefined;
+  if (file === undefined || format === "html" || isMetrics) return undefined;
   return errorDiagnostic(
     "out-requires-html-format",
-    "Option -out requires -format=html",
-    "For this command, -out sets the file name of the HTML report. Other formats are written to standard output. Add -format=html, or run conn3x plan -out=FILE to save a plan.",
+    `Option -out requires -format=${fileFormat}`,
+    `For this command, -out sets the file name of a report. The selected format is written to standard output. Add -format=${fileFormat}, or run conn3x plan -out=FILE to save a plan.`,
   );
 }
 
@@ -130,7 +137,7 @@ function checkWritable(file: string): Diagnostic | undefined {
 }
 
 const writeFailedError = (file: string, reason: string): Diagnostic =>
-  errorDiagnostic("report-write-failed", "Failed to write HTML report", `${file}: ${reason}`);
+  errorDiagnostic("report-write-failed", "Failed to write report", `${file}: ${reason}`);
 
 const collectDiagnostics = (terminal: Terminal, all: Diagnostic[]): Terminal => ({
   ...terminal,
@@ -144,7 +151,7 @@ const collectDiagnostics = (terminal: Terminal, all: Diagnostic[]): Terminal => 
  * Wraps a terminal so that only the report is written to standard output. Normal output is redirected to standard error
  * during an apply and discarded for read-only commands. Errors still go to standard error.
  */
-function reserveStdout(terminal: Terminal, acts: boolean): Terminal {
+export function reserveStdout(terminal: Terminal, acts: boolean): Terminal {
   const out = acts ? terminal.err : () => {};
   return {
     ...terminal,

@@ -1,7 +1,7 @@
 /** @module Formats the status of the scheduled checks as OpenMetrics. Every worker reads the same values from the backend. */
 
 import { countHosts, findingStates } from "../../engine/history/index.ts";
-import { formatFamily, formatLabels } from "../worker/worker-metrics.ts";
+import { formatFamily, formatLabels } from "../../values/metrics-text.ts";
 import type { CheckStatus } from "./fleet-status.ts";
 
 /** The status of each workspace by name. It is undefined for a workspace, or for the whole backend, that could not be read. */

@@ -1,8 +1,6 @@
-/**
- * @module Counts the activities of a worker, and formats the counts as OpenMetrics.
- * Source: https://prometheus.io/docs/specs/om/open_metrics_spec/
- */
+/** @module Counts the activities of a worker, and formats the counts as OpenMetrics. */
 import { version } from "../../core/index.ts";
+import { formatFamily, formatLabels, type Labels } from "../../values/metrics-text.ts";
 
 export type ActivityEnd = "completed" | "failed" | "refused" | "cancelled";
 
@@ -58,28 +56,7 @@ export class WorkerMetrics {
   }
 }
 
-type Labels = Readonly<Record<string, string>>;
-
 function add(samples: Map<string, number>, labels: Labels, amount: number): void {
   const key = formatLabels(labels);
   samples.set(key, (samples.get(key) ?? 0) + amount);
 }
-
-export const formatLabels = (labels: Labels): string =>
-  `{${Object.entries(labels)
-    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
-    .join(",")}}`;
-
-const sampleSuffixes = { info: "_info", gauge: "", counter: "_total" };
-
-/** Returns the lines of a metric family. Each sample consists of its formatted labels and its value. */
-export const formatFamily = (
-  name: string,
-  type: keyof typeof sampleSuffixes,
-  help: string,
-  samples: Iterable<readonly [string, number]>,
-): readonly string[] => [
-  `# TYPE ${name} ${type}`,
-  `# HELP ${name} ${help}`,
-  ...[...samples].map(([labels, value]) => `${name}${sampleSuffixes[type]}${labels} ${value}`),
-];

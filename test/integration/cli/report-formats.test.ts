@@ -23,7 +23,7 @@ const conn3x = (...args: string[]) => program.run(args, { cwd: site.directory, i
 const page = () => readFileSync(join(site.directory, "page.html"), "utf8");
 
 test.each([
-  [["-format=html", "-out=missing/page.html"], "Failed to write HTML report"],
+  [["-format=html", "-out=missing/page.html"], "Failed to write report"],
   [["-out=saved"], "-out requires -format=html"],
 ])("rejects apply %j before changing the host", async (options, error) => {
   expect(await conn3x("apply", ...options)).toMatchObject({

@@ -36,6 +36,7 @@ echo end`,
   repair: script`c3x_apk fix`,
   lists: {
     stamp: "/var/cache/apk/.conn3x-refreshed",
+    indexes: ["/var/cache/apk/APKINDEX.* /etc/apk/cache/APKINDEX.*"],
     sources: raw("/etc/apk/repositories /etc/apk/repositories.d /etc/apk/repositories.d/*"),
     // `apk update` can succeed even if it fails to fetch an index, so also check its summary line, such as `2
     // unavailable, 0 stale; 5000 distinct packages available`.

@@ -49,6 +49,10 @@ const repair = raw(repairScript);
  */
 const lists: PackageListUpdater = {
   stamp: "/var/lib/apt/periodic/update-success-stamp",
+  indexes: [
+    "/var/lib/apt/lists/*security*Release",
+    "/var/lib/apt/lists/*Release /var/lib/apt/lists/*_Packages*",
+  ],
   sources: raw("/etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/sources.list.d/*"),
   refresh: raw(refreshScript),
   retryableErrors: raw(
@@ -184,7 +188,7 @@ const upgrades: PackageUpgradeScripts = {
   simulate: (scope) =>
     "names" in scope
       ? script`c3x_simulate_apt${scope.overridesHold ? ignoreHolds : raw("")}${formatPreferences(scope.preferences)} install -- "$@"`
-      : script`c3x_simulate_upgrade ${scope.securityOnly ? "security" : "all"}`,
+      : script`c3x_simulate_upgrade ${scope.securityOnly ? "security" : "all"}${raw(scope.reportsHeld ? " && c3x_report_held" : "")}`,
   markAutomatic: (names) => script`c3x_try apt-mark auto -- ${names}`,
 };
 

@@ -81,6 +81,15 @@ c3x_list_kept_back() {
   printf '%s\n' "$c3x_kept" | grep -vxFf "$c3x_tmp/held"
 }
 
+# c3x_report_held
+# Prints a "blocked" line for each held package that has a security update. It must follow "c3x_simulate_upgrade security".
+# shellcheck disable=SC2086 # Names contain no spaces or wildcards.
+c3x_report_held() {
+  c3x_list=$(c3x_read_only apt-mark showhold) || return
+  [ -n "$c3x_list" ] && [ -s "$c3x_tmp/security" ] || return 0
+  c3x_list_security_versions $c3x_list | awk -F = '{ print "blocked\t" $1 "\tis held below " $2 }'
+}
+
 # c3x_simulate_versions NAME=VERSION...
 # Simulates the command with exact versions that the apply runs.
 c3x_simulate_versions() { c3x_simulate_apt install -- "$@"; }

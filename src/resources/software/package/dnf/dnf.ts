@@ -93,6 +93,10 @@ c3x_dnf versionlock ${verb} ${names.map(toRpmName)}`;
     lists: {
       // Conn3x touches this file after each successful metadata refresh, and uses it to check the age of the cache.
       stamp: "/var/cache/dnf/.conn3x-refreshed",
+      indexes: [
+        "/var/cache/dnf/*/repodata/repomd.xml /var/cache/libdnf5/*/repodata/repomd.xml",
+        "/var/cache/yum/*/*/*/repomd.xml",
+      ],
       sources: raw("/etc/yum.repos.d /etc/yum.repos.d/*"),
       refresh: script`c3x_run_dnf -q -y clean expire-cache >/dev/null 2>&1
 c3x_dnf -q --setopt=skip_if_unavailable=0 makecache || { c3x_dnf -q makecache; return 1; }

@@ -42,6 +42,7 @@ echo end`,
   functions: raw(pacmanLibrary),
   lists: {
     stamp: "/var/lib/pacman/sync/.conn3x-refreshed",
+    indexes: ["/var/lib/pacman/sync/*.db"],
     sources: raw("/etc/pacman.conf /etc/pacman.d /etc/pacman.d/*"),
     refresh: raw(`c3x_pacman -Sy || return
 case "$c3x_out" in *error:* | *'failed to '*) c3x_print_output "$c3x_out"; return 1 ;; *warning:*) c3x_print_output "$c3x_out" ;; esac`),

@@ -30,15 +30,25 @@ export const outdatedServicesCheck: FinalCheck = {
   report: reportOutdatedServices,
 };
 
+/** A script whose output {@link parseOutdatedServices} parses. */
+export const listOutdatedServices = raw(listServices);
+
+/** Returns the names of the outdated services, and whether a tool could check for them. */
+export const parseOutdatedServices = (output: string) => ({
+  names: [...output.matchAll(/^NEEDRESTART-SVC: ([!-~]+)$/gm)].map(([, name]) => name!),
+  isChecked: !/^unchecked$/m.test(output),
+});
+
 const listHosts = (hosts: Iterable<string>): string => formatHostList([...new Set(hosts)].sort());
 
 function reportOutdatedServices(results: Parameters<FinalCheck["report"]>[0]): readonly Diagnostic[] {
   const hostsByService = new Map<string, string[]>();
   for (const { host, output } of results)
-    for (const [, name] of output.matchAll(/^NEEDRESTART-SVC: ([!-~]+)$/gm))
-      hostsByService.getOrInsert(name!, []).push(host);
+    for (const name of parseOutdatedServices(output).names) hostsByService.getOrInsert(name, []).push(host);
   const lines = [...hostsByService].map(([name, hosts]) => `  ${name} on ${listHosts(hosts)}`).sort();
-  const unchecked = results.filter(({ output }) => /^unchecked$/m.test(output)).map(({ host }) => host);
+  const unchecked = results
+    .filter(({ output }) => !parseOutdatedServices(output).isChecked)
+    .map(({ host }) => host);
   const outdated = warningDiagnostic(
     "outdated-services",
     "Services still run old code",

@@ -207,8 +207,11 @@ export type UpgradeScope =
       readonly overridesHold: boolean;
       readonly preferences?: InstallPreferences | undefined;
     }
-  /** All packages that are not held and match no pattern in `exclude`. */
-  | { readonly securityOnly: boolean; readonly exclude: readonly string[] };
+  /**
+   * All packages that are not held and match no pattern in `exclude`. With `reportsHeld`, apt reports the held packages that
+   * have security updates as blocked.
+   */
+  | { readonly securityOnly: boolean; readonly exclude: readonly string[]; readonly reportsHeld?: boolean };
 
 /**
  * The scripts that list and install upgrades. They can use the same functions as {@link PackageTransactionScripts}. The
@@ -279,6 +282,8 @@ export interface SuccessAndLockPatterns {
 export interface PackageListUpdater {
   /** The path of a stamp file whose modification time shows when the package lists were last updated successfully. */
   readonly stamp: string;
+  /** Glob patterns for the downloaded lists. The newest match of the first entry that has one shows their age. */
+  readonly indexes: readonly string[];
   /**
    * Glob patterns for the repository configuration files, such as `/etc/apt/sources.list`. The package lists are
    * outdated if any of these files has changed since the last update.

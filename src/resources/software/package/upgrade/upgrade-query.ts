@@ -68,7 +68,8 @@ ${manager.queryInstalled(names)}
 echo upgrade-end`;
 }
 
-function queryAvailable(
+/** Returns a script that lists the available upgrades. If `listsAge` is undefined, it uses the host's lists, however old. */
+export function queryAvailable(
   manager: PackageManager,
   listsAge: number | undefined,
   scope: UpgradeScope,

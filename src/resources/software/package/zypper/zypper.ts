@@ -64,6 +64,7 @@ export const zypper: PackageManager = {
   functions: raw(zypperLibrary),
   lists: {
     stamp: "/var/cache/zypp/.conn3x-refreshed",
+    indexes: ["/var/cache/zypp/raw/*/repodata/repomd.xml"],
     sources: raw("/etc/zypp/repos.d /etc/zypp/repos.d/*"),
     refresh: script`c3x_zypper refresh || return
 case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not refresh'* | *Error*) c3x_print_output "$c3x_out"; return 1 ;; esac`,

@@ -1,0 +1,83 @@
+/** @module Reports the certificates in managed files that expire soon. No other content of a file leaves the host. */
+
+import { listStoredClaims } from "../../core/index.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import { type Claim, expandEntries, isFilePart } from "../../model/claim.ts";
+import { getKeyPath, getProperty } from "../../model/key.ts";
+import { expiresSoon, findLimitingCertificate, listCertificates } from "../../platform/certificates.ts";
+import type { Sections } from "../../resources/framework/query-output-sections.ts";
+import { unmarkDeep } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import type { StoredInstance } from "../compare/claims.ts";
+import type { CheckResults } from "./finding.ts";
+
+/** A file that may contain certificates. */
+export interface CandidateFile {
+  readonly path: string;
+  readonly step: string | undefined;
+  readonly remedy: string;
+}
+
+/** A file with such a name is reported if it has no certificate. Other `.pem` files may hold just a key. */
+const certificateName = /\.(?:crt|cer|cert)$|\/(?:cert|fullchain)\.pem$/;
+
+/** The number of paths in one command, which stays below the kernel's limit for arguments. */
+const pathsPerCommand = 200;
+
+/** Returns the files whose content the steps manage, and the certificates of conn3x//acme. */
+export function listCandidateFiles(instances: readonly StoredInstance[]): readonly CandidateFile[] {
+  const files = instances.flatMap(({ type, object, name: step }): readonly CandidateFile[] => {
+    const lineage = type === "conn3x_custom" && getPath(unmarkDeep(object).value, at("name"))?.data;
+    if (typeof lineage === "string" && /^\/etc\/letsencrypt\/live\/[^/]+$/.test(lineage))
+      return [{ path: `${lineage}/fullchain.pem`, step, remedy: "Run certbot renew on the host" }];
+    const claims = listStoredClaims(type, object);
+    // A tree can have many thousands of files, so their names select them.
+    const entries = listWrittenFiles(claims.flatMap((claim) => expandEntries(claim))).filter(
+      (path) => certificateName.test(path) || path.endsWith(".pem"),
+    );
+    const remedy = type === "conn3x_certificate" ? "Run conn3x apply" : "Renew it, and run conn3x apply";
+    return [...listWrittenFiles(claims), ...entries].map((path) => ({ path, step, remedy }));
+  });
+  return [...new Map(files.map((file) => [file.path, file])).values()];
+}
+
+const listWrittenFiles = (claims: readonly Claim[]): readonly string[] =>
+  claims
+    .filter(({ role }) => role === "sets" || role === "delivers")
+    .filter((claim) => getProperty(claim.key) === "content" || isFilePart(claim))
+    .flatMap(({ key }) => getKeyPath(key) ?? []);
+
+export function buildCertificatesScript(files: readonly CandidateFile[]): Script {
+  const batches = Map.groupBy(files, (_, index) => Math.floor(index / pathsPerCommand));
+  return lines(
+    [...batches.values()].map((batch) => script`c3x_print_certificates ${batch.map(({ path }) => path)}`),
+  );
+}
+
+export function checkCertificates(
+  sections: Sections,
+  files: readonly CandidateFile[],
+  now: Date,
+): CheckResults {
+  const check = "certificate";
+  if (sections.has("certificates-failed")) return [{ check, reason: "the managed files could not be read" }];
+  const blocksByPath = Map.groupBy(sections.lines("certificates"), (line) =>
+    line.slice(line.indexOf(" ") + 1),
+  );
+  return files.flatMap(({ path, step, remedy }): CheckResults => {
+    const blocks = (blocksByPath.get(path.replaceAll("\n", " ")) ?? []).map((line) => line.split(" ", 1)[0]);
+    if (blocks.length === 0 && !certificateName.test(path)) return [];
+    const certificates = blocks.flatMap((base64) =>
+      listCertificates(`-----BEGIN CERTIFICATE-----${base64}-----END CERTIFICATE-----`),
+    );
+    const certificate = findLimitingCertificate(certificates);
+    if (certificate === undefined || certificates.length < blocks.length)
+      return [{ check, reason: `${path} is missing, too large or not a valid PEM certificate` }];
+    if (!expiresSoon(certificate, now)) return [];
+    const expires = certificate.expires.toISOString();
+    const verb = certificate.expires < now ? "expired" : "expires";
+    const detail = `${verb} ${expires.slice(0, "YYYY-MM-DD".length)}, ${certificate.subject}`;
+    return [{ check, name: path, detail, step, expires, remedy }];
+  });
+}

@@ -1,0 +1,48 @@
+/** @module Reports the pending security updates of a host. */
+import type { SecurityUpdates } from "../../resources/index.ts";
+import type { CheckResults, HealthFinding } from "./finding.ts";
+
+/** Debian's security lists expire after the same time. */
+const maxListsDays = 7;
+
+const check = "security_update";
+
+export const patchRemedy = "Run conn3x//patch in a procedure";
+
+/**
+ * @param manager the name of the package manager, if it is supported
+ * @param listsAge the age of the package lists in seconds
+ */
+export function checkUpdates(
+  manager: string | undefined,
+  updates: SecurityUpdates | undefined,
+  listsAge = 0,
+): CheckResults {
+  if (manager === undefined) return [{ check, reason: "no supported package manager was found" }];
+  if (updates === undefined) return [{ check, reason: `${manager} has no package lists. Download them` }];
+  const { upgrades, blocked = new Map<string, string>(), failure } = updates;
+  const findings = [
+    ...upgrades.map(
+      ({ name, from, to }): HealthFinding => ({
+        check,
+        name,
+        detail: from === undefined ? to : `${from} -> ${to}`,
+        remedy: patchRemedy,
+      }),
+    ),
+    ...[...blocked].map(
+      ([name, detail]): HealthFinding => ({ check, name, detail, remedy: "Release the hold or conflict" }),
+    ),
+  ];
+  const isUnclassified = !updates.isSecurityOnly && findings.length > 0;
+  const reasons = [
+    failure !== undefined && `${manager} has failed: ${failure}`,
+    updates.lacksSecuritySource && "the package lists include no security repository",
+    isUnclassified && `updates are pending, but ${manager} does not identify those for security`,
+    listsAge > maxListsDays * 86_400 && `the package lists are over ${maxListsDays} days old. Update them`,
+  ];
+  return [
+    ...(isUnclassified ? [] : findings),
+    ...reasons.flatMap((reason): CheckResults => (reason ? [{ check, reason }] : [])),
+  ];
+}
