@@ -160,6 +160,14 @@ systemd-run -q --unit=holder apt-get -c /tmp/wait.conf -qy --reinstall install x
     expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=1 x-phased=1 x-tool=1");
   });
 
+  test("installs a package whose only version is phased", async () => {
+    await publish("c3x_pk x-gradual 1 'Phased-Update-Percentage: 10'");
+    expect(await must("apt-get -q update >/dev/null; apt-cache policy x-gradual")).toContain("(phased 10%)");
+    write(step("gradual", "package", 'name = "x-gradual"; version = "1"'));
+    await apply();
+    expect(await installed()).toContain("x-gradual=1");
+  });
+
   const both = latest('names = ["x-app", "x-tool"]');
   test.each([
     ["latest, missing dependency", both, "x-missing", ""],

@@ -224,14 +224,14 @@ function findVersions(
 
 /**
  * Parses the output of `apt-cache policy`, which has one block per package. Versions are indented by five columns, and
- * the installed version is marked with `***`.
+ * the installed version is marked with `***`. A remark such as `(phased 10%)` can follow the priority.
  */
 function parsePolicy(text: string): ReadonlyMap<string, readonly string[]> {
   const known = new Map<string, string[]>();
   let versions: string[] = [];
   for (const line of text.split("\n")) {
     const name = /^(\S+):$/.exec(line)?.[1];
-    const version = /^ (?:\*\*\*| {3}) (\S+) -?\d+$/.exec(line)?.[1];
+    const version = /^ (?:\*\*\*| {3}) (\S+) -?\d+(?: |$)/.exec(line)?.[1];
     if (name !== undefined) {
       versions = [];
       known.set(name, versions);
