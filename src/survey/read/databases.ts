@@ -3,6 +3,11 @@ import { type Script, script } from "../../host/shell/script.ts";
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
 import type { SurveyedSuperuser } from "../survey.ts";
 
+/** Prints the port of each local server. Poolers such as PgBouncer have a socket with the same name, but no lock file. */
+const listPostgresqlPorts = script`for c3x_socket in /run/postgresql/.s.PGSQL.*[0-9]; do
+  if [ -S "$c3x_socket" ] && [ -e "$c3x_socket.lock" ]; then echo "\${c3x_socket##*.}"; fi
+done`;
+
 /**
  * Returns a script that prints the rows of a query for each server, after the name of its product.
  *
@@ -10,8 +15,8 @@ import type { SurveyedSuperuser } from "../survey.ts";
  * superuser would run the operators that any role has defined in the public schema (CVE-2018-1058).
  */
 export const queryDatabases = (postgresql: string, mysql: string): Script =>
-  script`for c3x_socket in /run/postgresql/.s.PGSQL.*[0-9]; do
-  [ ! -S "$c3x_socket" ] || (cd / && timeout 10 runuser -u postgres -- env PGOPTIONS=-csearch_path=pg_catalog psql -XAtw -p "\${c3x_socket##*.}" -c ${postgresql}) </dev/null | sed 's/^/PostgreSQL /'
+  script`for c3x_port in $(${listPostgresqlPorts}); do
+  (cd / && timeout 10 runuser -u postgres -- env PGOPTIONS=-csearch_path=pg_catalog psql -XAtw -p "$c3x_port" -c ${postgresql}) </dev/null | sed 's/^/PostgreSQL /'
 done
 timeout 10 "$(command -v mariadb || command -v mysql)" --protocol=socket -NBe ${mysql} </dev/null | sed 's/^/MySQL /'`;
 
@@ -29,8 +34,8 @@ const mysqlQuery = `select concat(':', hex(concat(user, '@', host)), ':') from m
 export const buildSuperusersScript = (): Script =>
   script`c3x_section superusers; ${queryDatabases(postgresqlQuery, mysqlQuery)}
 c3x_section servers
-for c3x_socket in /run/postgresql/.s.PGSQL.*[0-9]; do [ ! -S "$c3x_socket" ] || echo "PostgreSQL \${c3x_socket##*.}"; done
-[ -S "$c3x_socket" ] || [ -z "$(c3x_find_processes postgres postmaster)" ] || echo 'PostgreSQL '
+${listPostgresqlPorts} | sed 's/^/PostgreSQL /' | grep . ||
+  [ -z "$(c3x_find_processes postgres postmaster)" ] || echo 'PostgreSQL '
 [ -z "$(c3x_find_processes mariadbd mysqld)" ] || echo 'MySQL '`;
 
 /** Returns the superusers, and the members of their roles. A running server that has returned no row yields one entry without a name. */

@@ -143,6 +143,8 @@ describeLab("conn3x access", { timeout: 300_000 }, () => {
     await host.must(
       "apt-get install -y --no-install-recommends postgresql mariadb-server && systemctl start postgresql@15-main mariadb",
     );
+    // Like PgBouncer, this socket has no lock file.
+    await host.must("systemd-run --socket-property=ListenStream=/run/postgresql/.s.PGSQL.6432 false");
     configure("");
     await apply();
     await run(0, "drift", "-unmanaged", "-accept");
