@@ -601,6 +601,7 @@ export const diagnosticCodes: readonly string[] = [
   "package-held",
   "package-lists-outdated",
   "package-management-unavailable",
+  "package-release-locked",
   "package-simulation-failed",
   "package-upgrade-blocked",
   "package-upgrades-available",

@@ -38,6 +38,8 @@ export function checkUpdates(
   const reasons = [
     failure !== undefined && `${manager} has failed: ${failure}`,
     updates.lacksSecuritySource && "the package lists include no security repository",
+    updates.isReleaseLocked &&
+      'the repositories are locked to one release of Amazon Linux. Write "latest" to /etc/dnf/vars/releasever',
     isUnclassified && `updates are pending, but ${manager} does not identify those for security`,
     listsAge > maxListsDays * 86_400 && `the package lists are over ${maxListsDays} days old. Update them`,
   ];

@@ -129,6 +129,13 @@ describeLab("diagnostic codes of packages", () => {
     settings: "security_only = true; update_cache = false",
     detail: "selects no upgrades",
   });
+  triggers("package_upgrade", "package-release-locked", {
+    setUp: `${withoutApt.setUp}; ln -s true /usr/bin/dnf; ln -s true /usr/bin/rpm
+echo 'PLATFORM_ID="platform:al2023"' >>/etc/os-release`,
+    settings: "update_cache = false",
+    detail: "/etc/dnf/vars/releasever",
+    cleanUp: `${withoutApt.cleanUp}; rm /usr/bin/dnf /usr/bin/rpm; sed -i --follow-symlinks /^PLATFORM_ID/d /etc/os-release`,
+  });
   // Debian does not package apk. The plan only reads its database.
   triggers("package_upgrade", "unsupported-security-upgrade", {
     setUp: `${withoutApt.setUp}; ln -s false /usr/bin/apk; mkdir -p /lib/apk/db; touch /lib/apk/db/installed`,

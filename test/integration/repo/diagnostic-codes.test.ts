@@ -137,6 +137,7 @@ const impossible: readonly (readonly [code: string, kinds: readonly string[], re
   ["file-not-found", ["hosts_entry"], "It creates a missing /etc/hosts."],
   ["secret-in-foreign-file", ["hosts_entry"], "It has no secret form."],
   ["missing-security-repository", ["package"], "It has no security_only."],
+  ["package-release-locked", ["package"], "It does not upgrade the whole host."],
   ["stdin-conflict", ["query"], "It has no stdin."],
   ["lines-removed", ["replace"], 'It has no state = "absent".'],
   ["unsafe-file-overwrite", ["download"], "It has no unsafe_write."],

@@ -18,6 +18,19 @@ c3x_kernel_flavour() {
   printf %s "$1" | sed 's/^[^-]*//; s/[.]deb//; s/[.]bpo//' | tr -cd '[:alpha:]'
 }
 
+# c3x_is_newer_release RELEASE OTHER
+# Succeeds if the package manager ranks the kernel RELEASE above OTHER. A flavour such as "-amd64" is not part of the version.
+c3x_is_newer_release() {
+  set -- "${1%%-[a-z]*}" "${2%%-[a-z]*}"
+  if command -v rpm >/dev/null 2>&1; then
+    [ "$(c3x_a=$1 c3x_b=$2 rpm --eval '%{lua:print(rpm.vercmp(os.getenv("c3x_a"), os.getenv("c3x_b")))}' 2>/dev/null)" = 1 ]
+  elif command -v dpkg >/dev/null 2>&1; then
+    dpkg --compare-versions "$1" gt "$2" 2>/dev/null
+  else
+    [ "$1" != "$2" ] && [ "$(printf '%s\n' "$1" "$2" | sort -V 2>/dev/null | tail -n 1)" = "$1" ]
+  fi
+}
+
 # c3x_has_newer_kernel RELEASE BOOT MODULES
 # Succeeds if the directory BOOT has a kernel that supersedes the running RELEASE. If the running kernel is still
 # installed, other flavours, such as "cloud-amd64" next to "amd64", do not count.
@@ -29,7 +42,7 @@ c3x_has_newer_kernel() {
       "$1") ;;
       [0-9]*)
         [ ! -e "$2/vmlinuz-$1" ] || [ "$(c3x_kernel_flavour "$c3x_release")" = "$(c3x_kernel_flavour "$1")" ] || continue
-        [ "$(printf '%s\n' "$1" "$c3x_release" | sort -V 2>/dev/null | tail -n 1)" != "$c3x_release" ] || return 0 ;;
+        ! c3x_is_newer_release "$c3x_release" "$1" || return 0 ;;
       # Alpine and Arch Linux replace the image, whose name has no version, and delete the old modules.
       *) [ ! -d "$3" ] || [ -d "$3/$1" ] || return 0 ;;
     esac

@@ -20,6 +20,18 @@ test.each([
   ["the kernel of Debian 13", "6.1.0-37-amd64", ["6.1.0-37-amd64", "6.12.38+deb13-amd64"], true],
   ["a backport", "6.1.0-37-cloud-amd64", ["6.1.0-37-cloud-amd64", "6.12.32+bpo-cloud-amd64"], true],
   ["a security update", "6.12.38+deb13-amd64", ["6.12.38+deb13-amd64", "6.12.43+deb13u1-amd64"], true],
+  [
+    "a rebuild of the running kernel",
+    "6.12.74+deb13-cloud-amd64",
+    ["6.12.74+deb13-cloud-amd64", "6.12.74+deb13+1-cloud-amd64"],
+    true,
+  ],
+  [
+    "the kernel before a rebuild",
+    "6.12.74+deb13+1-amd64",
+    ["6.12.74+deb13-amd64", "6.12.74+deb13+1-amd64"],
+    false,
+  ],
   ["a newer other flavour", "6.1.0-37-amd64", ["6.1.0-37-amd64", "6.12.38+deb13-rt-amd64"], false],
   ["another flavour of Ubuntu", "6.8.0-51-generic", ["6.8.0-51-generic", "6.8.0-1021-aws"], false],
   [

@@ -7,8 +7,14 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { createProvider } from "../../../../src/core/create-provider.ts";
 import { createSessionPool } from "../../../../src/host/ssh/session-pool.ts";
+import {
+  buildSectionsScript,
+  parseSections,
+} from "../../../../src/resources/framework/query-output-sections.ts";
 import rebootLibrary from "../../../../src/resources/framework/system/reboot-required.sh";
+import { createSecurityUpdatesQuery } from "../../../../src/resources/index.ts";
 import { createDriver } from "../../../../src/sdk/testing/engine-simulator.ts";
+import { checkUpdates } from "../../../../src/survey/health/updates.ts";
 import { type PlainObject, toPlain } from "../../../../src/values/plain-data.ts";
 import { describeLab } from "../../../support/lab/for-tests.ts";
 import {
@@ -92,6 +98,17 @@ ${readFileSync(join(import.meta.dirname, "build-repository.sh"), "utf8")}`);
       expect(await sh("find /etc -name vendor.repo")).toBe("");
     });
 
+    test.each([
+      ["4.18.0-553.el8_10.x86_64", "4.18.0-553.16.1.el8_10.x86_64"],
+      ["5.14.0-70.el9.x86_64", "5.14.0-162.6.1.el9_1.x86_64"],
+      ["5.14.21-150500.55.7-default", "5.14.21-150500.55.12-default"],
+    ])("needs a reboot from kernel %s to %s, but not the other way", async (older, newer) => {
+      const decisions = await sh(`${rebootLibrary}
+cd "$(mktemp -d)"; touch vmlinuz-${older} vmlinuz-${newer}
+for running in ${older} ${newer}; do c3x_has_newer_kernel $running . . && echo yes || echo no; done`);
+      expect(decisions).toBe("yes\nno");
+    });
+
     describe("with the repository", () => {
       // The provider of a test would leave the versions unknown after it has planned a repository.
       beforeAll(async () => {
@@ -118,6 +135,28 @@ ${readFileSync(join(import.meta.dirname, "build-repository.sh"), "utf8")}`);
         await remove("package", await converge("package", settings, app));
         expect(await installed("x-*")).toBe("x-lib 2.0-1");
       });
+
+      test.runIf(program === "dnf")(
+        "does not report a locked release of Amazon Linux as up to date",
+        async () => {
+          onTestFinished(async () => {
+            await sh(
+              "sed -i --follow-symlinks /^PLATFORM_ID/d /etc/os-release; echo 12 >/etc/dnf/vars/releasever",
+            );
+          });
+          const query = createSecurityUpdatesQuery("dnf")!;
+          async function listGaps() {
+            const output = await stage.host().must(buildSectionsScript(query.script).text);
+            return JSON.stringify(checkUpdates("dnf", query.parse(parseSections(Buffer.from(output)))));
+          }
+          await sh(`dnf -qy makecache; echo 'PLATFORM_ID="platform:al2023"' >>/etc/os-release`);
+          expect(await planned("package_upgrade", {})).toContain("the host may be unpatched");
+          expect(await listGaps()).toContain("locked to one release");
+          await sh("echo latest >/etc/dnf/vars/releasever");
+          await plan("package_upgrade", {});
+          expect(await listGaps()).toBe("[]");
+        },
+      );
 
       test("accepts a virtual package, and suggests a correction for an unknown name", async () => {
         await preinstall("x");

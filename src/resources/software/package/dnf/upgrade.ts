@@ -10,6 +10,11 @@ const addOldVersions = script`while IFS='	' read -r c3x_does c3x_name c3x_a c3x_
   printf '%s\t%s\t%s\t%s\n' "$c3x_does" "$c3x_name" "$c3x_a" "$c3x_b"
 done`;
 
+/** The repositories of Amazon Linux 2023 and later stay at one release, unless the variable `releasever` is "latest". */
+const reportLockedRelease = script`if grep -Eqs '^PLATFORM_ID="?platform:al[0-9]' /etc/os-release; then
+  grep -qsx latest /etc/dnf/vars/releasever || echo locked-release
+fi`;
+
 export function createUpgradeScripts(tool: "dnf" | "yum"): PackageUpgradeScripts {
   const program = raw(tool);
   return {
@@ -24,6 +29,7 @@ c3x_dry_run() { c3x_try c3x_run_dnf --assumeno --setopt=metadata_expire=-1 "$@";
 c3x_dnf -q clean expire-cache && c3x_dnf -q --setopt=skip_if_unavailable=0 makecache`,
     // With best=1, the default of RHEL, one package with broken dependencies would fail the whole upgrade.
     simulate: (scope) => script`${convertRpmArguments}
+${"names" in scope ? [] : reportLockedRelease}
 c3x_dry_run ${tool === "dnf" ? "--setopt=best=0" : "--skip-broken"} ${
       "names" in scope
         ? raw(scope.overridesHold ? '"$c3x_ignore_holds" upgrade' : "upgrade")

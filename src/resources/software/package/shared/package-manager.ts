@@ -231,7 +231,8 @@ export interface PackageUpgradeScripts {
   readonly listSources?: (names: readonly string[]) => Script;
   /**
    * Returns a script that prints the upgrade in the format of {@link PackageTransactionScripts.simulate}, including the
-   * old versions. It prints `no-security-source` if it detects that the host has no repository for security updates.
+   * old versions. It prints `no-security-source` if it detects that the host has no repository for security updates,
+   * and `locked-release` if the repositories are locked to a release that receives no updates.
    * It prints `blocked NAME REASON` for a package that it leaves out. The script can call `c3x_is_excluded NAME` and the
    * functions in skip-blocked.sh. If the scope has names, the script must read them from `$@`, which may be a subset.
    */

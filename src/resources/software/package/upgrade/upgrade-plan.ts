@@ -111,6 +111,7 @@ export function adviseOnListFailure(message: string): string {
 export function warnAboutSources({
   listFailure,
   lacksSecuritySource,
+  isReleaseLocked,
 }: UpgradeFacts = {}): readonly Diagnostic[] {
   return [
     ...(listFailure === undefined
@@ -129,6 +130,15 @@ export function warnAboutSources({
             "Missing security repository",
             'The host has no repository whose suite, code name or label contains "security", so security_only selects no upgrades. Add the security repository of the distribution, or remove security_only.',
             { attribute: at("security_only") },
+          ),
+        ]
+      : []),
+    ...(isReleaseLocked
+      ? [
+          warningDiagnostic(
+            "package-release-locked",
+            "Repositories are locked to one release",
+            'Amazon Linux publishes updates only in new releases, so this step does not see them, and the host may be unpatched. To receive them, write "latest" to /etc/dnf/vars/releasever, for example with a file step.',
           ),
         ]
       : []),

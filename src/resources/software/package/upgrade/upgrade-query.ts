@@ -37,6 +37,8 @@ export interface UpgradeFacts {
   /** The packages that cannot be upgraded, each with the package manager's reason. */
   readonly blocked?: ReadonlyMap<string, string>;
   readonly lacksSecuritySource?: boolean;
+  /** Whether the repositories are locked to a release that receives no updates, as on Amazon Linux 2023. */
+  readonly isReleaseLocked?: boolean;
   /** The state of the packages in the planned upgrade. It is only queried during an apply. */
   readonly installed?: InstalledPackageSnapshot["packages"];
 }
@@ -170,6 +172,7 @@ export function parseUpgrade(manager: PackageManager, output: string): UpgradeFa
     ...(blocked.length > 0 && { blocked: new Map(blocked) }),
     ...(listFailure !== undefined && { listFailure, isInconclusive }),
     lacksSecuritySource: getMessage("no-security-source") !== undefined,
+    isReleaseLocked: getMessage("locked-release") !== undefined,
   };
 }
 
