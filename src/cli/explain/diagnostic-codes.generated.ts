@@ -553,6 +553,7 @@ export const diagnosticCodes: readonly string[] = [
   "needs-held-object",
   "nested-attribute-splat",
   "nesting-too-deep",
+  "network-file-overridden",
   "newer-state",
   "newline-in-path",
   "newline-in-string",

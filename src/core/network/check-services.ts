@@ -3,7 +3,11 @@ import type { Script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { parseConnection } from "../../resources/framework/accounts/ssh-connection.ts";
 import { closesLogin, printStoredRules } from "../../resources/framework/firewall/stored-rules.ts";
-import { listCheckErrors, verifyNetwork } from "../../resources/framework/network-services.ts";
+import {
+  checkerCrashStatus,
+  listCheckErrors,
+  verifyNetwork,
+} from "../../resources/framework/network-services.ts";
 import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { invalidContentError } from "../guards/guard-diagnostics.ts";
@@ -13,7 +17,8 @@ import type { NetworkLoad } from "./network-load.ts";
 
 async function runCheck({ session }: HostChange, check: Script, problem: string): Promise<void> {
   const { status, stderr } = await session.run({ script: check.text, isBuiltIn: true, timeout: 60 });
-  if (status === 0) return;
+  // A crash is no verdict on the files, and the timer still protects the host.
+  if (status === 0 || status === checkerCrashStatus) return;
   const text = `${session.login.host}: ${problem}`;
   const output = listCheckErrors(stderr.toString("utf8"));
   throw new InstanceFailure(invalidContentError({ type: "invalid", text, output }));

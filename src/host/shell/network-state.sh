@@ -26,6 +26,8 @@ c3x_clean_network() {
   for c3x_x in bridge bond vlan; do c3x_list_links type $c3x_x; done | grep -vxFf all-links |
     while read -r c3x_link; do ip link delete dev "$c3x_link"; done
   # ifupdown forgets an interface whose file was gone, and cannot bring it up while it still has its address.
+  # ifupdown2 rejects --state, and accepts an existing address.
+  ifquery --state >/dev/null || return
   ifquery --list | while read -r c3x_link; do ifquery --state "$c3x_link" || ip address flush dev "$c3x_link" scope global; done >/dev/null
 }
 

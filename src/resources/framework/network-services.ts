@@ -4,6 +4,7 @@ import { raw, type Script, script } from "../../host/shell/script.ts";
 import { findConnection } from "../../host/shell/unconfirmed-change.ts";
 import { isWithin } from "../../values/host-path.ts";
 import { number, string } from "../../values/schema/schema.ts";
+import netplanLibrary from "./netplan.sh";
 import { listSensitivePaths, type SensitiveAreaName } from "./sensitive-paths.ts";
 import verifyScript from "./verify-network.sh";
 
@@ -16,7 +17,10 @@ export interface NetworkService {
   readonly paths: readonly string[];
   /** The files with the rules that it loads when it starts. */
   readonly rulesets?: readonly string[];
-  /** A script that checks the files without loading them. It succeeds if the program is not installed. */
+  /**
+   * A script that checks the files without loading them. It succeeds if the program is not installed, and exits with
+   * {@link checkerCrashStatus} if the program fails without a verdict.
+   */
   readonly check?: Script;
   /** A script that loads the files during a rollback without a handler. The kernel's saved state is restored after it. */
   readonly load: Script;
@@ -26,7 +30,9 @@ export interface NetworkService {
 const loaders: Readonly<Record<string, string>> = {
   networkd: `networkctl reload && networkctl list --no-legend | awk '$5 != "unmanaged" { print $2 }' | xargs networkctl reconfigure`,
   netplan: "netplan apply",
-  ifupdown: "ifdown --all --force --exclude lo; ifup --all; ifup --all --allow hotplug",
+  // ifupdown2 has ifreload, which leaves the unchanged interfaces up.
+  ifupdown: `if command -v ifreload; then ifreload --all
+else ifdown --all --force --exclude lo; ifup --all; ifup --all --allow hotplug; fi`,
   NetworkManager:
     "nmcli connection reload && nmcli -g UUID connection show --active | xargs -n 1 nmcli --wait 15 connection up",
   ifcfg: "wicked ifreload all || systemctl try-restart network",
@@ -51,6 +57,27 @@ export const isLoadCommand = ({ name }: NetworkService, command: string): boolea
 
 const getLoader = (name: string): Script => raw(loaders[name] ?? ":");
 
+/** The exit status of a check whose program has crashed. */
+export const checkerCrashStatus = 3;
+
+/**
+ * Returns a script that tells a program's rejection of its files from a crash. The program has crashed if it was killed or
+ * could not start, if its first message is a traceback, or if it also fails the control.
+ *
+ * @param control runs the program on a configuration that is certainly valid
+ */
+const buildCheck = (program: string, check: Script, control: Script): Script =>
+  script`command -v ${program} >/dev/null || exit 0
+c3x_output=$(exec 2>&1; ${check}
+) && exit
+c3x_status=$?
+printf '%s\n' "$c3x_output" >&2
+[ $c3x_status -lt 126 ] || exit ${checkerCrashStatus}
+case $(printf '%s\n' "$c3x_output" | grep -Ev 'WARNING|^$') in Traceback*) exit ${checkerCrashStatus} ;; esac
+(${control}
+) >/dev/null 2>&1 || exit ${checkerCrashStatus}
+exit 1`;
+
 const network = (name: SensitiveAreaName, units: string[], check?: Script): NetworkService => ({
   name,
   type: "network",
@@ -73,18 +100,28 @@ const firewall = (
   rulesets,
   load: getLoader(units[0]!),
   ...(check && {
-    check: script`command -v ${check[0]!} >/dev/null || exit 0
-for c3x_rules in ${rulesets}; do [ ! -f "$c3x_rules" ] || ${check} "$c3x_rules" || exit; done`,
+    check: buildCheck(
+      check[0]!,
+      script`for c3x_rules in ${rulesets}; do [ ! -f "$c3x_rules" ] || ${check} "$c3x_rules" || exit; done`,
+      script`echo | ${check} /dev/stdin`,
+    ),
   }),
 });
 
-/** Without another root directory, netplan would replace the files that it has generated in `/run`. */
-const checkNetplan = script`command -v netplan >/dev/null && c3x_copy=$(mktemp -d) || exit 0
-trap 'rm -rf "$c3x_copy"' EXIT
-cp -aL --parents /etc/netplan /lib/netplan/*.yaml /run/netplan "$c3x_copy" 2>/dev/null
-c3x_output=$(netplan generate --root-dir "$c3x_copy" 2>&1) || { printf '%s\n' "$c3x_output" | sed "s,$c3x_copy,," >&2; exit 1; }`;
+const checkNetplan = script`${raw(netplanLibrary)}
+${buildCheck(
+  "netplan",
+  script`c3x_create_netplan_root || exit
+c3x_copy_netplan_files
+c3x_generate_netplan`,
+  script`c3x_create_netplan_root && c3x_generate_netplan`,
+)}`;
 
-const checkIfupdown = script`! command -v ifquery >/dev/null || ifquery --list >/dev/null`;
+const checkIfupdown = buildCheck(
+  "ifquery",
+  script`ifquery --list >/dev/null`,
+  script`printf 'auto lo\niface lo inet loopback\n' | ifquery --interfaces - --list`,
+);
 
 // biome-ignore format: One line for each service.
 export const networkServices: readonly NetworkService[] = [

@@ -391,12 +391,14 @@ export {
 export { findPortlessProtocol, portlessProtocols, portProtocols } from "./firewall/protocols.ts";
 export { closesLogin, mayBlockPort, printStoredRules } from "./firewall/stored-rules.ts";
 export {
+  checkerCrashStatus,
   findServicesByUnit,
   listCheckErrors,
   networkRollbackSettings,
   type NetworkService,
   networkServices,
 } from "./network-services.ts";
+export { queryOutrankingFile, warnOfOutrankingFile } from "./outranking-network-file.ts";
 export { type GrantFormat, listSensitivePaths } from "./sensitive-paths.ts";
 export type { AnsibleRequest } from "../../host/shell/ansible-request.ts";
 export { combinedInputs } from "./local-file.ts";

@@ -83,6 +83,11 @@ step "nice" {\nsystemd_unit {\nname = "${unit}"\ndrop_in = "a"\ncontent = "[Serv
     settings: 'path = "/etc/sudoers.d/app.conf"; content = ""',
     detail: "sudo skips files",
   });
+  triggers("file", "network-file-overridden", {
+    ...unchanged('path = "/etc/systemd/network/20-late.network"; content = "[Match]\\nName=host0\\n"'),
+    detail: "/etc/systemd/network/10-host0.network configures the interface instead",
+    cleanUp: "rm /etc/systemd/network/20-late.network",
+  });
   triggers("git", "git-ref-moved", {
     setUp: `${unpackScript("git")}
 git config --system user.name Test; git config --system user.email test@localhost

@@ -76,3 +76,35 @@ export function defineManagerTests(manager: NetworkManager, syntax: Syntax) {
 
   return fixture;
 }
+
+interface CloudInitFile {
+  readonly path: string;
+  /** The content, in which `ADDRESS` and `GATEWAY` stand for those of the host. */
+  readonly content: string;
+  /** Makes the example's file rank below cloud-init's. */
+  readonly demote: Edit;
+  /** A command that prints `cloud-init` if the manager uses that file or its value. */
+  readonly probe: string;
+}
+
+/** Defines the test of an example on a host with cloud-init's file. It leaves that file behind, so it must be the last test. */
+export function defineCloudInitTest(
+  { host, sh, apply, runCommand }: ReturnType<typeof createManagerFixture>,
+  { path, content, demote, probe }: CloudInitFile,
+): void {
+  test("outranks cloud-init, and names its file if that outranks the step's", async () => {
+    const gateway = host().address.replace(/\d+$/, "1");
+    const text = content.replace("ADDRESS", host().address).replace("GATEWAY", gateway);
+    await host().must(`cat >${path} && chmod ${path.endsWith(".network") ? "644" : "600"} ${path}`, text);
+    await host().reboot();
+    expect(await sh(probe)).not.toContain("cloud-init");
+    expect(await runCommand(0, ["plan", "-detailed-exitcode"])).not.toContain("Warning");
+
+    await apply(0, demote);
+    const plan = await runCommand(0, ["plan", "-json"]);
+    expect(plan).toContain("network-file-overridden");
+    expect(plan).toContain(path);
+    await host().reboot();
+    await expect.poll(() => sh(probe), { timeout: 30_000 }).toContain("cloud-init");
+  });
+}

@@ -3,6 +3,7 @@
  * a new login follows each handler or step that may load them (rule C27).
  */
 import {
+  checkerCrashStatus,
   closesLogin,
   lines,
   listCheckErrors,
@@ -10,6 +11,7 @@ import {
   type NetworkService,
   networkServices,
   parseConnection,
+  type Script,
   type Sections,
   script,
 } from "../../framework/index.ts";
@@ -17,27 +19,30 @@ import { findNewErrors, type Guard } from "./guard.ts";
 import { watchFiles } from "./startup.ts";
 
 /** A later step may add a missing file, or a definition in another file. */
-const listErrors = (sections: Sections, section: string): readonly string[] =>
-  sections
-    .all(section)
+const listErrors = (sections: Sections, services: readonly NetworkService[]): readonly string[] =>
+  services
+    .flatMap(({ name }) => sections.all(`errors of ${name}`))
     .flatMap(listCheckErrors)
     .filter((line) => !/File not found|No such file|unknown identifier|not defined/.test(line));
 
-/** Adds the checks of the services' programs to a guard. */
+const inspectService = ({ name, check }: NetworkService): Script | readonly [] =>
+  check
+    ? script`c3x_verdict=$(chroot "$c3x_root/" sh -c ${check.text} 2>&1 </dev/null) || {
+  [ $? != ${checkerCrashStatus} ] || c3x_section ${`crash of ${name}`}
+  c3x_section ${`errors of ${name}`} "$c3x_verdict"
+}`
+    : [];
+
+/** Adds the checks of the services' programs to a guard. A program that crashes on the old files counts as unavailable. */
 function withChecks(guard: Guard, services: readonly NetworkService[]): Guard {
-  const section = `errors in ${guard.subject}`;
-  const checks = services.flatMap(({ check }) =>
-    check
-      ? script`c3x_verdict=$(chroot "$c3x_root/" sh -c ${check.text} 2>&1 </dev/null) || c3x_section ${section} "$c3x_verdict"`
-      : [],
-  );
   return {
     ...guard,
     protects: "network",
-    inspect: lines([guard.inspect, ...checks]),
+    inspect: lines([guard.inspect, ...services.flatMap(inspectService)]),
     compare(change) {
       const text = `After this step, a program rejects ${guard.subject}.`;
-      const errors = findNewErrors(change, text, (sections) => listErrors(sections, section));
+      const available = services.filter(({ name }) => !change.before.has(`crash of ${name}`));
+      const errors = findNewErrors(change, text, (sections) => listErrors(sections, available));
       return errors.length > 0 ? errors : guard.compare(change);
     },
   };

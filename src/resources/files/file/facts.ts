@@ -25,11 +25,13 @@ import {
   type PathFacts,
   type Planned,
   printPinnedFile,
+  queryOutrankingFile,
   type ReadPurpose,
   type ReadRequest,
   raw,
   resolveMode,
   type Stored,
+  script,
   shouldFollowLink,
   takeOwnerAliases,
 } from "../../framework/index.ts";
@@ -40,7 +42,8 @@ const maxFetchedBytes = 1024 * 1024;
 
 /**
  * A second query that downloads a drifted file's content for the plan's diff. It also resolves owner and group names
- * that share an ID. The response has two lines for those names, one keyword line, and then the content.
+ * that share an ID. The response has two lines for those names, one keyword line, and then the content. For a network file
+ * without drift, the path of an outranking file replaces the content.
  */
 export const contentFollowUp: FollowUpHooks<FileSettings, FileFacts> = {
   buildProbe({ facts, settings, purpose }) {
@@ -50,12 +53,15 @@ export const contentFollowUp: FollowUpHooks<FileSettings, FileFacts> = {
       settings,
       purpose,
     );
-    if (fetched === undefined && !hasDifferentOwnerNames(settings, facts)) return undefined;
+    const outranking = purpose === "refresh" ? queryOutrankingFile(settings.path) : undefined;
+    const ranking = outranking && script`printf %s ${outrankedKeyword}; ${outranking}`;
+    if (fetched === undefined && ranking === undefined && !hasDifferentOwnerNames(settings, facts))
+      return undefined;
     const [keyword, filter] =
       fetched === "content" ? [contentKeyword, raw("cat")] : [lineCountKeyword, raw("wc -l")];
     const content =
       fetched === undefined
-        ? raw("echo -")
+        ? (ranking ?? raw("echo -"))
         : printPinnedFile(settings.path, shouldFollowLink(settings), keyword, filter);
     return {
       type: "script",
@@ -66,6 +72,8 @@ export const contentFollowUp: FollowUpHooks<FileSettings, FileFacts> = {
   parse({ response: { status, stdout }, facts: found }) {
     if (found.kind !== "file") return found;
     const { facts, rest } = takeOwnerAliases(stdout, found);
+    if (rest.toString("utf8", 0, outrankedKeyword.length) === outrankedKeyword)
+      return { ...facts, outrankedBy: rest.toString("utf8", outrankedKeyword.length).trim() };
     if (status === 0 && rest.toString("utf8", 0, lineCountKeyword.length) === lineCountKeyword)
       return {
         ...facts,
@@ -120,6 +128,7 @@ function selectCopyFetch(
 
 const contentKeyword = "content\n";
 const lineCountKeyword = "lines\n";
+const outrankedKeyword = "outranked\n";
 
 const canShowContent = (facts: PathFacts, settings: Planned<FileSettings>): boolean =>
   facts.sha256 !== undefined &&

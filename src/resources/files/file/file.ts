@@ -50,6 +50,7 @@ import {
   toWriteOptions,
   type ValidateRequest,
   warnOfIgnoredName,
+  warnOfOutrankingFile,
   wholeFileRead,
 } from "../../framework/index.ts";
 import { claimFile } from "./claims.ts";
@@ -83,7 +84,10 @@ export const fileKind = defineStep({
     ...wholeFileRead(refuseWrite),
     followUp: contentFollowUp,
     values: readValues,
-    warnings: ({ settings }) => warnOfIgnoredName(settings.path),
+    warnings: ({ settings, facts }) => [
+      ...warnOfIgnoredName(settings.path),
+      ...(facts.kind === "file" ? warnOfOutrankingFile(settings.path, facts.outrankedBy) : []),
+    ],
     secret: ({ facts }) => ({ fingerprint: facts.kind === "file" ? facts.sha256 : undefined }),
   },
   plan: {

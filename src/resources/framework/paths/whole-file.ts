@@ -67,6 +67,8 @@ export interface FetchedContent {
   readonly content?: Buffer;
   /** The number of lines in the file, if its content was not downloaded. */
   readonly lineCount?: number;
+  /** The path of a file that a network manager prefers to this one. */
+  readonly outrankedBy?: string;
 }
 
 /** The metadata and hash of a file, plus its content if that was fetched. */
