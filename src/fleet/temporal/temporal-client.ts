@@ -1,5 +1,7 @@
 /** @module Connects the CLI to Temporal, and converts the errors of its requests. */
+
 import { BackendError } from "../../engine/state/state-backend.ts";
+import { trustSystemAuthorities } from "../../platform/http/system-authorities.ts";
 import type { Client, Connection } from "./client-library.ts";
 import type { TemporalSettings } from "./temporal-settings.ts";
 
@@ -24,6 +26,7 @@ const connectTimeoutMs = 10_000;
 export async function connectToTemporal(settings: TemporalSettings, advice = ""): Promise<TemporalClient> {
   const library = await import("./client-library.ts");
   const { namespace } = settings;
+  if (settings.connection.tls) trustSystemAuthorities();
   let connection: Connection | undefined;
   try {
     // Without retries, a refused connection fails at once and reports its cause.

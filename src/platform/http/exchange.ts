@@ -1,4 +1,5 @@
 /** @module Sends one HTTP request, directly or through a proxy, and reads the response. */
+
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
@@ -6,6 +7,7 @@ import { unescape as percentDecode } from "node:querystring";
 import { describeConnectionError, HttpError } from "./http-error.ts";
 import { basicAuthorization, type HttpOptions, type HttpRequest, type HttpResponse } from "./http-message.ts";
 import { bareHostName, readProxySettings, selectProxy } from "./proxy-settings.ts";
+import { trustSystemAuthorities } from "./system-authorities.ts";
 
 const defaultIdleTimeout = 60_000;
 
@@ -61,6 +63,7 @@ function openRequest(
     ...given,
     ...(body === undefined ? {} : { "Content-Length": String(body.length) }),
   };
+  if (url.protocol === "https:" || proxy?.protocol === "https:") trustSystemAuthorities();
   const common = { method, headers, timeout, path: `${url.pathname}${url.search}` };
   if (url.protocol === "https:") {
     const direct = reusesConnections ? reusingAgents.https : false;

@@ -78,7 +78,7 @@ resource "conn3x_file" "password" {
       ca_certificate: string({
         optional: true,
         description:
-          "The CA certificates that the server's certificate is verified with, in PEM format. Defaults to the file in `BAO_CACERT` or `VAULT_CACERT`, or else to the CAs that Node.js trusts.",
+          "The CA certificates that the server's certificate is verified with, in PEM format. Defaults to the file in `BAO_CACERT` or `VAULT_CACERT`, or else to the system's CAs.",
       }),
       token: string({
         optional: true,

@@ -120,13 +120,21 @@ describe("downloads", () => {
     expect(proxy.requests).toEqual([`CONNECT ${project.server.host.replace("localhost", "modules.test")}`]);
   });
 
+  test("trusts the authority in SSL_CERT_FILE", async () => {
+    pack("lib.zip", "one");
+    project.call(url("lib.zip//*"));
+    await project.run(0, "init", { env: { NODE_EXTRA_CA_CERTS: "" } });
+    expect(await project.run(0, "plan")).toContain('version = "one"');
+  });
+
   test("refuses a redirect to HTTP and an untrusted certificate", async () => {
     project.server.routes.set("/lib.zip", (_, response) =>
       response.writeHead(302, { location: "http://127.0.0.1:1/lib.zip" }).end(),
     );
     project.call(url("lib.zip"));
     expect(await project.run(1, "init")).toContain("redirected to an unencrypted http: address");
-    expect(await project.run(1, "init", { env: { NODE_EXTRA_CA_CERTS: "" } })).toContain("self-signed");
+    const env = { NODE_EXTRA_CA_CERTS: "", SSL_CERT_FILE: "" };
+    expect(await project.run(1, "init", { env })).toContain("self-signed");
   });
 
   test("follows X-Terraform-Get and its meta tag, but not to a local repository", async () => {

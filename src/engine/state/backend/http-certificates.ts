@@ -6,7 +6,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 
 /** The PEM-encoded TLS credentials of the `http` backend. */
 export interface HttpCertificates {
-  /** The certificate authority to trust. If undefined, Node's default authorities are used. */
+  /** The certificate authority to trust. If undefined, the system's authorities are used. */
   readonly ca: string | undefined;
   readonly certificate: string | undefined;
   /** The private key of the client certificate. */

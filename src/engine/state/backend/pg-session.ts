@@ -4,6 +4,7 @@ import type { Socket } from "node:net";
 import type { Client, QueryResultRow } from "pg";
 import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
 import { describeConnectionError } from "../../../platform/http/http-error.ts";
+import { trustSystemAuthorities } from "../../../platform/http/system-authorities.ts";
 import { BackendError, maxStateResponseBytes } from "../state-backend.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
@@ -115,6 +116,7 @@ export function createPgSession(
   async function connect(): Promise<Client> {
     const { Client } = await import("pg");
     const { Socket } = await import("node:net");
+    if (connection.ssl && connection.ssl.rejectUnauthorized !== false) trustSystemAuthorities();
     socket = limitResponseSize(new Socket());
     const opened = new Client({
       stream: () => socket!,
