@@ -1,4 +1,5 @@
 /** @module Reads and decrypts SSH private keys. Keys with CRLF line endings or a missing final newline are accepted. */
+
 import { access } from "node:fs/promises";
 import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
@@ -9,6 +10,7 @@ import type { EffectiveLoginSettings } from "../config/effective-login-settings.
 import { HostError, UnusableKeyFileError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { readText } from "../read-local-file.ts";
+import { convertPemKey, hasPemKey } from "./pem-key.ts";
 
 /** A decrypted private key, with a label that identifies it in error messages. */
 export interface PrivateKey {
@@ -97,7 +99,7 @@ export async function loadConfiguredPublicKeys(
     files.flatMap((path) => [`${path}.pub`, path].map((file) => readText(expandHome(file)).catch(() => ""))),
   );
   return [...texts, files.length > 0 ? "" : (login.privateKey ?? "")].flatMap((text) => {
-    const key = text === "" ? new Error() : ssh2.utils.parseKey(text, login.passphrase);
+    const key = text === "" ? new Error() : parseKeyText(text, login.passphrase);
     return key instanceof Error ? readEmbeddedPublicKey(text) : [key].flat().map((one) => one.getPublicSSH());
   });
 }
@@ -151,8 +153,13 @@ function parsePrivateKey(login: SshLoginSettings, text: string, source: string):
  */
 export const normalizeKeyText = (text: string): string => `${text.replaceAll("\r\n", "\n").trim()}\n`;
 
-export const parseKeyText = (text: string, passphrase?: string): ParsedKey | ParsedKey[] | Error =>
-  ssh2.utils.parseKey(normalizeKeyText(text), passphrase) as ParsedKey | ParsedKey[] | Error;
+/** Parses a public or private key in any format that `ssh` accepts. */
+export function parseKeyText(text: string, passphrase?: string): ParsedKey | ParsedKey[] | Error {
+  const normalized = normalizeKeyText(text);
+  if (!hasPemKey(normalized)) return ssh2.utils.parseKey(normalized, passphrase);
+  const converted = convertPemKey(normalized, passphrase);
+  return converted instanceof Error ? converted : ssh2.utils.parseKey(converted);
+}
 
 /** Checks whether a key failed to parse only because its passphrase is missing. */
 export const isMissingPassphraseError = (error: Error): boolean => /no passphrase/i.test(error.message);
