@@ -168,6 +168,14 @@ describeLab("the effect of a firewall", { timeout: 900_000 }, () => {
         "ufw delete allow from any to any; ufw allow 8080; ufw allow in on wg0; ufw allow from 192.0.2.0/24; ufw insert 1 deny from 198.51.100.7",
         undefined,
       );
+      await project.expectVerdict("ufw allow in on host0", "-A ufw-user-input -i host0 -j ACCEPT");
+      await project.expectVerdict(
+        "ufw delete allow in on host0; ufw allow in on host0 to any port 8081",
+        undefined,
+      );
+      await project.expectVerdict("iptables -I INPUT -i host+ -j ACCEPT", "-i host+");
+      await project.expectVerdict("iptables -R INPUT 1 ! -i wg0 -j ACCEPT", "! -i wg0");
+      await project.expectVerdict("iptables -R INPUT 1 ! -i host0 -j ACCEPT", undefined);
     },
   );
 

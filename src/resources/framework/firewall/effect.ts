@@ -73,7 +73,8 @@ function findBackend({ name, chains }: Table): string | undefined {
 
 /**
  * Returns the statement or policy that decides on the traffic of a rule in each input chain of a table. A conditional
- * statement only counts if it names a port and agrees with the rule, so that a doubt causes no warning.
+ * statement only counts if it names a port and agrees with the rule, so that a doubt causes no warning. Accepting
+ * the traffic of an uplink defeats a blocking rule for certain.
  */
 function findDecisions(
   { name, chains, inputs }: Table,
@@ -96,7 +97,8 @@ function findDecisions(
     for (const one of chains.get(chain) ?? []) {
       const opens = one.verdict === "accept" && isBlocking(rule);
       if (!one.rules.some((other) => coversRule(other, traffic) || (opens && isMisplaced(other)))) continue;
-      const certain = isCertain && !one.isConditional;
+      const mayOpenUplink = one.matchesUplink === true && isBlocking(rule) && !isBlocking(one.rules[0]);
+      const certain = isCertain && (!one.isConditional || mayOpenUplink);
       const named = hasPort || one.text.includes("dport") || one.rules.some(getPortlessProtocol);
       const decision = one.targets.map((target) => walk(target, certain, named)).find(Boolean);
       if (decision || (!one.isConditional && ["return", "goto"].includes(one.verdict))) return decision;

@@ -1,13 +1,15 @@
 /** @module Parses the kernel's ruleset, whichever program has loaded it, into sources, ports, verdicts and jumps. */
-import { type Script, script } from "../../../host/shell/script.ts";
+import { raw, type Script, script } from "../../../host/shell/script.ts";
 import type { Sections } from "../query-output-sections.ts";
 import { findPortlessProtocol } from "./protocols.ts";
 import { actionByVerdict, type FirewallRule } from "./rule.ts";
+import uplinksQuery from "./uplinks.sh";
 
 /** A script fragment that prints the ruleset. Without counters and the elements of named sets, nft's part stays small. */
 export const rulesetScript: Script = script`c3x_section iptables "$(iptables-save 2>/dev/null)"
 c3x_section ip6tables "$(ip6tables-save 2>/dev/null)"
-c3x_section nftables "$(nft -s -t list ruleset 2>/dev/null)"`;
+c3x_section nftables "$(nft -s -t list ruleset 2>/dev/null)"
+c3x_section uplinks "$(${raw(uplinksQuery)})"`;
 
 export interface Statement {
   readonly text: string;
@@ -18,6 +20,8 @@ export interface Statement {
   readonly targets: readonly string[];
   /** Whether the statement has any other match, such as an interface or a named set. */
   readonly isConditional: boolean;
+  /** Whether that other match is only an interface on which connections from any address arrive. */
+  readonly matchesUplink?: boolean;
 }
 
 export interface Table {
@@ -31,6 +35,7 @@ export interface Table {
 /** Parses the output of {@link rulesetScript}. */
 export function parseRuleset(sections: Sections): readonly Table[] {
   const tables: Table[] = [];
+  const uplinks = sections.lines("uplinks").filter((name) => name !== "");
   let chain = "";
   for (const program of ["iptables", "ip6tables", "nftables"])
     for (const line of sections.lines(program)) {
@@ -41,13 +46,31 @@ export function parseRuleset(sections: Sections): readonly Table[] {
       const table = tables.at(-1);
       if (policy) table?.inputs.set(chain, parseStatement(`policy ${policy.toLowerCase()}`));
       else if (table && /^(?:-A |\t\t)/.test(line))
-        table.chains.getOrInsert(chain, []).push(parseStatement(line.trim()));
+        table.chains.getOrInsert(chain, []).push(parseChainStatement(line.trim(), uplinks));
     }
   // nft also lists the tables of iptables, but cannot print all of their matches.
   const hasIptables = tables[0]?.name.startsWith("ip");
   return tables.filter(
     ({ name, inputs }) => !(hasIptables && /table ip6? /.test(name) && inputs.has("INPUT")),
   );
+}
+
+/** Matches the test of the incoming interface, in the syntax of iptables or nft. It may be negated. */
+const interfaceMatch = /(?<!\S)(?:(?<not>! )?-i|iif(?:name)?(?<unequal> !=)?) (?<names>\{[^}]*\}|\S+)/;
+
+/** Checks whether an interface has a name, or the prefix before a final `+` (iptables) or `*` (nft). */
+const isNamedBy = (name: string, pattern: string): boolean =>
+  /[+*]$/.test(pattern) ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+
+function parseChainStatement(text: string, uplinks: readonly string[]): Statement {
+  const statement = parseStatement(text);
+  const { not, unequal, names } = interfaceMatch.exec(text)?.groups ?? {};
+  if (names === undefined || names.startsWith("@") || names === "vmap") return statement;
+  const patterns = names.match(/[^\s{},"]+/g) ?? [];
+  const isNegated = (not ?? unequal) !== undefined;
+  const isMatched = (uplink: string) => patterns.some((pattern) => isNamedBy(uplink, pattern)) !== isNegated;
+  if (!uplinks.some(isMatched)) return statement;
+  return { ...statement, matchesUplink: !parseStatement(text.replace(interfaceMatch, "")).isConditional };
 }
 
 const toNftSyntax = (rule: string): string =>
