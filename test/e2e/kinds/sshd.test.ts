@@ -16,6 +16,33 @@ describeLab("sshd", () => {
   beforeAll(() => edit("cp sshd_config stock"));
   beforeEach(async () => void (await edit("cp stock sshd_config; rm -f sshd_config.d/00-*")));
 
+  const path = "/etc/ssh/sshd_config";
+  const option = "MaxAuthTries 4";
+  const matchBlock = append("Match User mail\\n  PermitTTY no");
+
+  test.each<[string, PlainObject]>([
+    ["line", { line: option }],
+    ["block", { name: "a", content: option }],
+  ])("a %s step does not append a global option to a Match block", async (kind, settings) => {
+    await edit(matchBlock);
+    expect(await planProblems(kind, { path, ...settings })).toMatchObject([
+      { severity: "error", detail: expect.stringContaining("Use an sshd step") },
+    ]);
+  });
+
+  test("a line step reports its option in a Match block, and can add it above the block", async () => {
+    const readGlobalValue = () => edit("sshd -T | grep ^maxauthtries");
+    await edit(matchBlock);
+    await edit(append(option));
+    expect(await readGlobalValue()).toBe("maxauthtries 6\n");
+    const adopted = await apply("line", { path, line: option });
+    expect((await driver("line").read(adopted)).diagnostics).toMatchObject([{ code: "line-misplaced" }]);
+
+    await edit("sed -i '$d' sshd_config");
+    await apply("line", { path, line: option, insert_before: "^Match" });
+    expect(await readGlobalValue()).toBe("maxauthtries 4\n");
+  });
+
   test.each([
     [
       append("Match all\\nPasswordAuthentication yes"),

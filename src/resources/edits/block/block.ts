@@ -28,7 +28,7 @@ const file = filePartHooks(blockPart);
 export const blockKind = defineStep({
   name: "block",
   description:
-    "Manages a block of lines between two marker lines in a text file. The rest of the file is preserved byte for byte. The import ID is `PATH:NAME`.",
+    "Manages a block of lines between two marker lines in a text file. The rest of the file is preserved byte for byte. In `sshd_config` and its drop-ins, an option is refused if it would land in another `Match` block, unless it is indented or a pattern selects that block. The import ID is `PATH:NAME`.",
   example: `step "history" {
   block {
     path    = "/etc/bash.bashrc"

@@ -8,6 +8,7 @@ import {
   splitText,
   type TextLine,
 } from "../../framework/index.ts";
+import { checkMatchBlocks, editsSshdConfig } from "../sshd-match-blocks.ts";
 
 export const defaultMarker = "# {mark} {name} (managed by Conn3x)";
 
@@ -62,7 +63,10 @@ function findMarkers(
 }
 
 /** The functions that find, write and remove a block of lines between BEGIN and END markers in a text file. */
-export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string | null }> = {
+export const blockPart: FilePart<
+  BlockMarkerSettings & { readonly path: string },
+  { readonly content: string | null }
+> = {
   locatedBy: ["name", "marker"],
   holds: ["content"],
   anchoredAs: "block",
@@ -78,10 +82,22 @@ export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string
     const lines = splitText(file);
     const range = findMarkers(lines, desired);
     const body = splitContentLines(desired.content ?? "");
-    if (range !== undefined)
-      return joinLines(spliceLines(lines, range[0] + 1, range[1] - range[0] - 1, body));
     const [begin, end] = formatMarkers(desired);
-    return joinLines(spliceLines(lines, insertionIndex(lines, desired), 0, [begin, ...body, end]));
+    const start = range === undefined ? insertionIndex(lines, desired) : range[0] + 1;
+    const stop = range?.[1] ?? start;
+    if (editsSshdConfig(desired)) {
+      const texts = lines.map(({ text }) => text);
+      const insertion = {
+        above: texts.slice(0, start),
+        written: body,
+        below: texts.slice(stop),
+        replaced: texts.slice(start, stop),
+      };
+      const error = checkMatchBlocks(insertion, desired);
+      if (error !== undefined) throw error;
+    }
+    const written = range === undefined ? [begin, ...body, end] : body;
+    return joinLines(spliceLines(lines, start, stop - start, written));
   },
   unset(file, block) {
     const lines = splitText(file);

@@ -9,10 +9,12 @@ import {
   type Diagnostic,
   type PathFacts,
   type Planned,
+  splitText,
   unmatchedAnchorWarning,
   warnAboutHardLinks,
   warningDiagnostic,
 } from "../../framework/index.ts";
+import { editsSshdConfig, findUnnamedMatchBlock } from "../sshd-match-blocks.ts";
 import { findMisplacingAnchor, predictEditEffects } from "./edit.ts";
 import type { LineSettings } from "./schema.ts";
 
@@ -49,6 +51,28 @@ export function warnIfMisplaced(planned: Planned<LineSettings>, content: Buffer)
   return [
     warningDiagnostic("line-misplaced", "Line exists elsewhere in the file", detail, {
       attribute: at(anchor),
+    }),
+  ];
+}
+
+/** Warns if sshd's configuration has the step's option only in a `Match` block that the step does not name. */
+export function warnIfInMatchBlock(settings: Planned<LineSettings>, content: Buffer): readonly Diagnostic[] {
+  if (settings.state === "absent" || !editsSshdConfig(settings)) return [];
+  const lines = splitText(content).map(({ text }) => text);
+  const index = typeof settings.line === "string" ? lines.indexOf(settings.line) : -1;
+  if (index < 0) return [];
+  const insertion = {
+    above: lines.slice(0, index),
+    written: [lines[index]!],
+    below: lines.slice(index + 1),
+    replaced: [],
+  };
+  const header = findUnnamedMatchBlock(insertion, settings);
+  if (header === undefined) return [];
+  const detail = `On the host, ${settings.path} has this option only in the Match block on line ${header}, so sshd applies it only to some connections. Use an sshd step, which sets an option for all connections. If the option belongs in that block, indent it.`;
+  return [
+    warningDiagnostic("line-misplaced", "Line exists elsewhere in the file", detail, {
+      attribute: at("line"),
     }),
   ];
 }

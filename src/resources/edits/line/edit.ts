@@ -15,6 +15,7 @@ import {
   type TextLine,
   withText,
 } from "../../framework/index.ts";
+import type { Insertion } from "../sshd-match-blocks.ts";
 
 /**
  * The settings of a `line` step that specify which line to add, replace or remove. Some values may be unknown during a
@@ -159,4 +160,18 @@ export function predictEditEffects(
   if (found.state === "up_to_date") return { removedLines: [] };
   const unmatchedAnchor = findUnmatchedAnchor(lines, settings);
   return { removedLines: [], ...(unmatchedAnchor === undefined ? {} : { unmatchedAnchor }) };
+}
+
+/** Returns the first line that an edit adds or replaces, with its surroundings. It is undefined if the edit only removes a line. */
+export function findInsertion(content: Buffer, edited: Buffer): Insertion | undefined {
+  const before = splitText(content).map(({ text }) => text);
+  const after = splitText(edited).map(({ text }) => text);
+  const index = after.findIndex((text, i) => text !== before[i]);
+  if (index < 0 || after.length < before.length) return undefined;
+  return {
+    above: after.slice(0, index),
+    written: [after[index]!],
+    below: after.slice(index + 1),
+    replaced: after.length === before.length ? [before[index]!] : [],
+  };
 }

@@ -4,6 +4,7 @@
  * It avoids these problems of similar tools:
  * - The line is joined to a last line that has no line ending (ansible/ansible#6881).
  * - A backreference is expanded incorrectly if there is no match or if a digit follows it (#2493, #42794).
+ * - An option that is appended to `sshd_config` lands in a `Match` block.
  */
 
 import { hash } from "node:crypto";
@@ -42,15 +43,23 @@ import {
   writeRemainder,
   writeText,
 } from "../../framework/index.ts";
+import { checkMatchBlocks, editsSshdConfig } from "../sshd-match-blocks.ts";
 import { checkLine } from "./check.ts";
-import { findLine, hasUnwantedLine, listMatchingLines, removeUnwantedLines, withLine } from "./edit.ts";
-import { checkEdit, warnIfMisplaced } from "./edit-warnings.ts";
+import {
+  findInsertion,
+  findLine,
+  hasUnwantedLine,
+  listMatchingLines,
+  removeUnwantedLines,
+  withLine,
+} from "./edit.ts";
+import { checkEdit, warnIfInMatchBlock, warnIfMisplaced } from "./edit-warnings.ts";
 import { type LineSettings, lineSettings } from "./schema.ts";
 
 export const lineKind = defineStep({
   name: "line",
   description:
-    "Manages a single line in a text file. The rest of the file is preserved byte for byte. Regular expressions use RE2 syntax, like the `regex` function, and are matched against each line without its line ending. A leading `(?i)` makes a pattern case-insensitive. RE2 does not support lookaround, and it matches in linear time. The import ID is `PATH:REGEXP`.",
+    "Manages a single line in a text file. The rest of the file is preserved byte for byte. Regular expressions use RE2 syntax, like the `regex` function, and are matched against each line without its line ending. A leading `(?i)` makes a pattern case-insensitive. RE2 does not support lookaround, and it matches in linear time. In `sshd_config` and its drop-ins, a new option is refused if it would land in a `Match` block, unless it is indented or a pattern selects that block. The import ID is `PATH:REGEXP`.",
   example: `step "forwarding" {
   line {
     path   = "/etc/sysctl.conf"
@@ -89,6 +98,7 @@ export const lineKind = defineStep({
       settings.state === "absent" ||
       (content !== undefined && findLine(content, settings).state !== "missing"),
     values: readValues,
+    warnings: ({ settings, facts: { content } }) => (content ? warnIfInMatchBlock(settings, content) : []),
     secret: ({ settings, facts }) => ({ candidates: listCandidates(settings, facts) }),
     onFailure: (request) =>
       request.phase === "delete" && request.failure.state === "absent"
@@ -215,6 +225,9 @@ function writeLine(
   // Without `regexp`, find the line to replace by searching for the text that the last apply wrote.
   const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
   const edited = withLine(content ?? Buffer.alloc(0), desired, previous);
+  const insertion = content && editsSshdConfig(desired) && findInsertion(content, edited);
+  const matchError = insertion && checkMatchBlocks(insertion, desired);
+  if (matchError) return [refuseEdit(desired.path, matchError)];
   if (findLine(edited, desired).state === "up_to_date")
     return writeText(facts, edited, {
       ...toWriteOptions(desired),

@@ -75,6 +75,6 @@ export const unmatchedAnchorWarning = (
   warningDiagnostic(
     "insertion-anchor-not-found",
     "Insertion point not found",
-    `On the host, no line in ${path} matches ${setting}. The new ${noun} will be added at the end of the file, where it may have a different effect (for example, inside a Match block in sshd_config). Check the regular expression.`,
+    `On the host, no line in ${path} matches ${setting}. The new ${noun} will be added at the end of the file, where it may have a different effect. Check the regular expression.`,
     { attribute: at(setting) },
   );
