@@ -31,6 +31,7 @@ import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
 import { protectStepSecrets } from "../exposure/protect-step-secrets.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
+import { isImplicitDirectory } from "../ownership/created-directories.ts";
 import { getUpdateOwnership, isWrittenByAnother, leavesPriorObject } from "../ownership/get-ownership.ts";
 import { getHostRecord, listClaimsOnHost } from "../ownership/step-scope.ts";
 import { type CheckedPath, checkPaths } from "../path-rule/check-paths.ts";
@@ -188,6 +189,7 @@ export async function decideOperations(
     removals,
     prefetched: kind.execution?.prefetch && (await findPrefetched(work)),
     ownership: stored && getUpdateOwnership(work, { ...request, data, facts: getFacts(found) }),
+    isImplicitDirectory: (path) => isImplicitDirectory(work, path),
   });
   const keepsRevision = typeof plainObject(request.planned).revision === "string";
   const allowed = paths === undefined ? wanted : await protectStepSecrets(work, getFacts(found), wanted);

@@ -17,6 +17,7 @@ import {
 import type { Key } from "../../model/key.ts";
 import {
   getKeyPath,
+  getProperty,
   includesKey,
   isPathKey,
   isSameKey,
@@ -114,6 +115,13 @@ export const findParentCreators = (step: DecodedStep): readonly { path: string; 
       )
       .map(({ planned }) => ({ path, object: planned })),
   );
+
+/** Checks whether Conn3x created a directory only as the parent of another path, and no step declares its properties. */
+export function isImplicitDirectory(scope: StepScope, path: string): boolean {
+  if (!getHostRecord(scope).createdDirectories.has(path)) return false;
+  const declarations = getOwners(scope).model.at(pathKey(path));
+  return declarations.every(({ claim }) => getProperty(claim.key) === undefined || claim.role === "needs");
+}
 
 /** Leaves the directories of a deleted object to the steps that have inherited them, which may be deleted later. */
 export function releaseDirectories(scope: StepScope, object: Value, { created }: PrivateData): void {

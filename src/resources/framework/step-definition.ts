@@ -118,6 +118,11 @@ export interface ApplyRequest<S, F>
   readonly ownership: Ownership;
   /** The path on the host of the content that {@link ExecutionHooks.prefetch} has left for this apply, if any. */
   readonly prefetched?: string | undefined;
+  /**
+   * Checks whether Conn3x created a directory only as the parent of another step's path. It is undefined during a plan.
+   * @internal
+   */
+  readonly isImplicitDirectory?: ((path: string) => boolean) | undefined;
 }
 
 /** The hooks that convert an import ID into settings. */

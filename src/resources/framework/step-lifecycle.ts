@@ -93,6 +93,7 @@ interface ApplyInput {
   readonly changing?: ChangeContext | undefined;
   readonly removals?: PlannedRemovals | undefined;
   readonly ownership?: Ownership | undefined;
+  readonly isImplicitDirectory?: (path: string) => boolean;
   /** Whether the prior object stays for another step, so that the hook must not see it. */
   readonly leavesPrior?: boolean;
   readonly prefetched?: string | undefined;
@@ -108,6 +109,7 @@ export function buildApplyOperations(
     changing,
     removals,
     ownership = soleOwnership,
+    isImplicitDirectory,
     leavesPrior,
     prefetched,
   }: ApplyInput,
@@ -132,7 +134,16 @@ export function buildApplyOperations(
   const unmet = kind.preconditions?.(checked);
   if (unmet?.length) return unmet.map(asRefusal);
   const wasSet = createIsSet(stored ?? {});
-  const operations = kind.apply({ ...request, wasSet, desired, changing, removals, ownership, prefetched });
+  const operations = kind.apply({
+    ...request,
+    wasSet,
+    desired,
+    changing,
+    removals,
+    ownership,
+    prefetched,
+    isImplicitDirectory,
+  });
   const exposure = operations.length > 0 ? findPublicSecret(kind, real, prior) : undefined;
   return exposure?.severity === "error" ? [asRefusal(exposure)] : operations;
 }

@@ -62,6 +62,7 @@ export const contract: KindContract = {
     owned({ groups: ["adm"] }, "usermod -G mail", '[ "$(id -nG owned)" = "owned mail" ]'),
     owned({ comment: "ours" }, "usermod -c theirs", field("passwd", 5, "theirs")),
     owned({ home: "/srv/ours" }, "usermod -d /srv/theirs", field("passwd", 6, "/srv/theirs")),
+    owned({ create_home: true }, "cd /home; rm -rf", "[ ! -e /home/owned ]"),
     owned({ shell: "/bin/sh" }, "usermod -s /bin/bash", field("passwd", 7, "/bin/bash")),
     owned({ password_hash: `$6$salt$${"o".repeat(86)}` }, "usermod -p theirs", field("shadow", 2, "theirs")),
     owned({ locked: false }, "usermod -L", field("shadow", 2, "!*")),

@@ -242,6 +242,27 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       expect(owners).toBe(isCreated ? "roamer:roamer\nroamer:roamer" : "");
     });
 
+    test("only an explicit create_home creates the missing home of an existing account", async () => {
+      const user = { name: "homeless" };
+      const first = await made("user", { ...user, create_home: false });
+      const second = await made("user", user, first);
+      expect(await again("user", user, second)).toBe("none");
+      await sh("[ ! -e /home/homeless ]");
+
+      const withHome = { ...user, create_home: true };
+      for (const stored of [undefined, second]) {
+        const applied = await made("user", withHome, stored);
+        expect(await sh("stat -c %U ~homeless ~homeless/.profile")).toBe("homeless\nhomeless");
+        await made("authorized_key", { user: "homeless", key: one });
+        expect(await again("user", withHome, applied)).toBe("none");
+        await sh("rm -r /home/homeless");
+        expect(await again("user", withHome, applied)).toBe("update");
+      }
+      await made("user", { ...user, state: "absent" });
+      await made("user", { name: "nobody", create_home: true });
+      await sh("[ ! -e /nonexistent ]");
+    });
+
     test("a default home that another user prepared is refused", async ({ onTestFinished }) => {
       onTestFinished(async () => void (await sh("chmod 755 /home; rm -rf /home/early")));
       await sh("chmod 1777 /home; install -d -o plain /home/early");

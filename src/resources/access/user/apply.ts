@@ -6,11 +6,13 @@
 import type { Ownership } from "../../framework/index.ts";
 import {
   asRefusal,
+  conventionalHome,
   type Desired,
   findUsersByPrimaryGroup,
   isDesiredAbsent,
   lines,
   listPartNames,
+  normalizeSlashes,
   type Operation,
   requirePrivate,
   type Script,
@@ -20,7 +22,7 @@ import {
   type User,
   walkFunctions,
 } from "../../framework/index.ts";
-import { createHome, recordKeptHome } from "../shared/accounts/account-files.ts";
+import { createHome, giveHome, recordKeptHome } from "../shared/accounts/account-files.ts";
 import {
   type AccountScriptBuilder,
   buildAccountOperations,
@@ -102,6 +104,29 @@ export function applyUser(
     : [...operations, renewAccountLogins(name)];
 }
 
+/**
+ * Returns the operations that give a user the home that it would have received, had an earlier step not created the
+ * directory as the parent of another path.
+ */
+export function takeOverHome(
+  desired: Desired<UserSettings>,
+  facts: UserFacts,
+  { prior }: UserHistory,
+  isImplicitDirectory: (path: string) => boolean,
+): readonly Operation[] {
+  const { name, create_home, system } = desired;
+  const isNewlyRequested = create_home === true && prior?.create_home !== true;
+  const createsHome =
+    facts.user === undefined
+      ? (create_home ?? system !== true)
+      : isNewlyRequested || findHomeToCreate(desired, facts) !== undefined;
+  if (!createsHome || isDesiredAbsent(desired)) return [];
+  const home = normalizeSlashes(desired.home ?? facts.user?.home ?? conventionalHome(name));
+  if (!isImplicitDirectory(home)) return [];
+  const tools = selectAccountTools(facts.database);
+  return buildAccountOperations(tools, `give ${name} its home`, [giveHome(home, name)]);
+}
+
 /** Returns the settings that undo the expiry and the lock of a removal, unless the step sets them. */
 const asEnabled = (desired: Desired<UserSettings>, { shadow }: UserFacts): Desired<UserSettings> => ({
   ...desired,
@@ -148,12 +173,12 @@ function buildPasswdOperations(
       tools.addUser({ ...fields, name, isSystem, createsHome, groups, homePath }),
     ]);
   }
-  if (!hasAnyField(fields)) return [];
   const movesHome = fields.home !== undefined && desired.move_home === true;
   const walksHome = movesHome || fields.uid !== undefined || fields.gid !== undefined;
   const newHome = findHomeToCreate(desired, facts);
   const owner = `${fields.uid ?? facts.user.uid}:${fields.gid ?? facts.user.gid}`;
   const creation = newHome === undefined ? [] : [createHome(newHome, owner)];
+  if (!hasAnyField(fields)) return buildAccountOperations(tools, `create the home of ${name}`, creation);
   return buildAccountOperations(
     tools,
     `change the user ${name}`,

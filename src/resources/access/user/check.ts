@@ -239,6 +239,7 @@ export function describeSideEffects(
   // List the groups that the user will leave, because the plan diff does not show them if `groups` was previously
   // unset.
   const { leaving } = diffUserGroups(planned, facts, history.changes);
+  const newHome = findHomeToCreate(planned, facts);
   const directory = home === undefined ? `the home directory ${user.home}` : "the home directory";
   return [
     ...(facts.isDisabled ? ["enables the account that the removal of a step has disabled"] : []),
@@ -256,8 +257,6 @@ export function describeSideEffects(
     ...(home === undefined
       ? []
       : [planned.move_home === true ? `moves ${user.home}` : `does not move ${user.home} (see move_home)`]),
-    ...(findHomeToCreate(planned, facts) === undefined
-      ? []
-      : [`creates ${home} from /etc/skel if it is missing`]),
+    ...(newHome === undefined ? [] : [`creates ${newHome} from /etc/skel if it is missing`]),
   ];
 }

@@ -21,6 +21,7 @@ import type { UserSettings } from "./schema.ts";
 interface ExistingUserAccount {
   readonly database: AccountDatabase;
   readonly user: User | undefined;
+  readonly lacksHome?: boolean;
 }
 
 const ifDifferent = <T>(desired: T | undefined, found: T | undefined): T | undefined =>
@@ -96,7 +97,7 @@ export function isBlockedByProcesses(planned: Planned<UserSettings>, account: Ex
 const regularUids = { min: 1000, max: 60_000 };
 
 /**
- * Returns the new home directory of an existing user if it must be created when it is missing. System accounts often
+ * Returns the home directory of an existing user if it must be created when it is missing. System accounts often
  * have a placeholder such as `/nonexistent`, so they need an explicit `create_home`.
  */
 export function findHomeToCreate(
@@ -105,6 +106,20 @@ export function findHomeToCreate(
 ): string | undefined {
   if (account.user === undefined) return undefined;
   const { home, uid = account.user.uid } = diffUserFields(planned, account);
+  if (home === undefined)
+    return planned.create_home === true && account.lacksHome ? account.user.home : undefined;
   const isRegular = planned.system !== true && uid >= regularUids.min && uid <= regularUids.max;
   return (planned.create_home ?? isRegular) ? home : undefined;
+}
+
+/**
+ * Returns the settings with the value of `create_home` that was last found. With `mode = "warn"`, an update receives null
+ * for it, which would enable the default.
+ */
+export function restoreCreateHome<
+  S extends Pick<Planned<UserSettings>, "create_home"> & { readonly drift?: Plain },
+>(desired: S, prior: { readonly create_home?: Plain } | undefined): S {
+  const isHidden =
+    desired.create_home === null && isPlainObject(desired.drift) && desired.drift.mode === "warn";
+  return isHidden ? { ...desired, create_home: prior?.create_home ?? null } : desired;
 }

@@ -65,6 +65,8 @@ export interface UserFacts {
   readonly shadow: ShadowEntry | undefined;
   /** Whether the desired login shell is missing or not executable on the host. */
   readonly lacksShell: boolean;
+  /** Whether the home directory of a local account is missing. It is only checked with `create_home = true`. */
+  readonly lacksHome?: boolean;
   /**
    * The shells in /etc/shells, which are used for "did you mean" suggestions. They are only fetched if the desired
    * shell is missing.
@@ -101,6 +103,7 @@ export type UserQueryKey = {
   readonly name: string;
   readonly groups: readonly string[];
   readonly shell: string | null;
+  readonly needsHome: boolean;
   /**
    * How much of the user's /etc/shadow entry the step needs: nothing, the lock status and dates, or the password hash
    * as well.
@@ -121,12 +124,14 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
     name: settings.name,
     groups: knownStrings([settings.group, ...knownStrings(settings.groups)]),
     shell: definiteValue(settings.shell) ?? null,
+    needsHome: settings.create_home === true,
     shadow: getShadowDetail(settings),
   }),
   buildScript(subjects) {
     const names = (some: readonly UserQueryKey[]) => some.map(({ name }) => name);
     const withHash = names(subjects.filter(({ shadow }) => shadow === "hash"));
     const shells = [...new Set(subjects.flatMap(({ shell }) => shell ?? []))];
+    const withHome = names(subjects.filter(({ needsHome }) => needsHome));
     return tidy(
       buildSectionsScript(
         buildAccountsScript(
@@ -136,6 +141,7 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
         raw(shadowLibrary),
         script`c3x_shadow ${` ${names(subjects).join(" ")} `} ${` ${withHash.join(" ")} `}`,
         script`for shell in ${shells}; do [ -x "$shell" ] || { c3x_section lacking "$shell"; c3x_show_as shell /etc/shells; }; done`,
+        ...(withHome.length === 0 ? [] : [buildMissingHomesQuery(withHome)]),
       ),
     );
   },
@@ -144,6 +150,7 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
     const database = parseAccounts(sections);
     const shadows = new Map(sections.lines("shadow").map(parseShadow));
     const [lacking, shells] = [sections.lines("lacking"), sections.lines("shell")];
+    const homeless = new Set(sections.lines("homeless"));
     return subjects.map(({ name, shell, shadow }) => {
       if (shadow !== "nothing" && sections.has("unreadable"))
         return {
@@ -156,11 +163,27 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
       const entry = shadow === "nothing" && !isDisabled ? undefined : shadows.get(name);
       return {
         state: "present",
-        facts: { database, user, shadow: entry, isDisabled, lacksShell, shells },
+        facts: {
+          database,
+          user,
+          shadow: entry,
+          isDisabled,
+          lacksShell,
+          shells,
+          lacksHome: homeless.has(name),
+        },
       };
     });
   },
 };
+
+/** Returns a script that names the users whose home is missing. Many accounts share `/nonexistent`, which must stay missing. */
+const buildMissingHomesQuery = (names: readonly string[]): Script =>
+  script`while IFS=: read -r name _ _ _ _ home _; do
+  # shellcheck disable=SC2194 # The word is the list of names.
+  case ${` ${names.join(" ")} `} in *" $name "*) ;; *) continue ;; esac
+  case $home in /nonexistent) ;; /*) [ -e "$home" ] || [ -L "$home" ] || c3x_section homeless "$name" ;; esac
+done </etc/passwd`;
 
 function parseShadow(line: string): readonly [string, ShadowEntry] {
   const [name = "", field = "", ...days] = line.split(":");

@@ -16,7 +16,11 @@ import { formatExpiryDay, hasPassed, today, type UserSettings } from "./schema.t
 /** The previous apply of a step, and the edits since then. It is empty for a new instance. */
 export interface UserHistory {
   readonly prior?:
-    | { readonly force_password_change?: unknown; readonly password_intact?: unknown }
+    | {
+        readonly force_password_change?: unknown;
+        readonly password_intact?: unknown;
+        readonly create_home?: unknown;
+      }
     | undefined;
   readonly changes?: PlanContext["changes"];
   readonly isUnfinished?: boolean | undefined;

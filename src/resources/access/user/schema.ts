@@ -198,9 +198,12 @@ export const userSettings = {
   system: behaviourFlag(
     "Whether a new user is assigned a UID from the range for system accounts. Defaults to `false`.",
   ),
-  create_home: behaviourFlag(
-    "Whether to create the home directory of a new user from `/etc/skel`. Defaults to `true` unless `system` is set. In a directory that another user can modify, the home gets mode `0700`. When `home` changes, a missing directory is also created, with mode `0700`. In that case, the default is `true` only for a UID from 1000 to 60000 without `system`.",
-  ),
+  create_home: bool({
+    ...observedOptional,
+    isHarmlessEdit: (_, after) => after !== true,
+    description:
+      "Whether to create the home directory from `/etc/skel`. For a new user, it defaults to `true` unless `system` is set. When `home` changes, the default is `true` only for a UID from 1000 to 60000 without `system`. With an explicit `true`, the missing home of a local account is drift, unless it is `/nonexistent`. The home gets mode `0700` for an existing account, and in a directory that another user can modify. If an earlier step has created the home only as a parent directory, the user becomes its owner, and its mode and contents stay.",
+  }),
   move_home: behaviourFlag(
     "Whether to move the existing home directory when `home` changes. On hosts without `usermod`, such as Alpine, the new path must be on the same file system. On hosts with `usermod`, the move fails if the directory contains a mount point. The move always fails if another account uses the directory, or if an untrusted user can replace the old or the new path. Defaults to `false`.",
   ),

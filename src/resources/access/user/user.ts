@@ -48,9 +48,9 @@ import {
   predictAccountFacts,
   refuseUnreadableAccount,
 } from "../shared/accounts/hooks.ts";
-import { applyUser, deleteFormerGroup } from "./apply.ts";
+import { applyUser, deleteFormerGroup, takeOverHome } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
-import { diffUserGroups } from "./differences.ts";
+import { diffUserGroups, restoreCreateHome } from "./differences.ts";
 import { type UserFacts, userFacts, userFollowUp } from "./facts.ts";
 import { checkForcedChange, hasEmptyPassword } from "./password-change.ts";
 import { describeRemainingAccess, describeRevocation, listDeclaredGroups, revokeUser } from "./revocation.ts";
@@ -131,8 +131,14 @@ export const userKind = defineStep({
     }),
   },
   publicSettings: { names: ["comment"], place: "/etc/passwd" },
-  apply: ({ desired, facts, prior, changing, ownership }) =>
-    applyUser(keepSharedHome(desired, ownership), facts, { ...changing, prior }, ownership),
+  apply({ desired: requested, facts, prior, changing, ownership, isImplicitDirectory }) {
+    const desired = restoreCreateHome(keepSharedHome(requested, ownership), prior);
+    const history = { ...changing, prior };
+    return [
+      ...applyUser(desired, facts, history, ownership),
+      ...(isImplicitDirectory ? takeOverHome(desired, facts, history, isImplicitDirectory) : []),
+    ];
+  },
   delete({ prior, facts, ownership }) {
     if (isDesiredAbsent(prior)) return [];
     if (prior.on_remove !== "delete") return revokeUser({ prior, facts, ownership });
@@ -204,6 +210,7 @@ function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): 
       groups === null || joining.length + leaving.length === 0
         ? groups
         : [...subtractStrings(groups, joining), ...leaving],
+    create_home: settings.create_home === true ? !facts.lacksHome : undefined,
     comment: ifManaged(settings.comment, user.comment),
     shell: ifManaged(settings.shell, user.shell),
     locked: ifManaged(settings.locked, shadow?.isLocked ?? false),

@@ -24,6 +24,7 @@ import {
 import accountFilesLibrary from "./account-files.sh";
 import type { AccountScriptBuilder, NewUser, PasswdFields } from "./account-script-builder.ts";
 import chooseIdsLibrary from "./choose-ids.sh";
+import giveHomeLibrary from "./give-home.sh";
 import { ageingFields } from "./password-ageing.ts";
 
 const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
@@ -127,6 +128,17 @@ export const createHome = (home: string, owner: string | Script): Script =>
 c3x_label_tree . "$PWD" || exit
 find . -depth -exec chown -h ${owner} {} +`,
   )}`;
+
+/** Returns a script that turns a directory of root into the home of a user, if the account's entry names it. */
+export const giveHome = (home: string, name: string): Script =>
+  script`if awk -F: -v name=${name} '$1 == name { sub("/+$", "", $6); print $6 }' /etc/passwd | grep -qxF -- ${home}; then
+${runInHomeParent(
+  home,
+  false,
+  script`${raw(giveHomeLibrary)}
+c3x_cd_entry && c3x_give_home "$(id -u -- ${name}):$(id -g -- ${name})"`,
+)}
+fi`;
 
 /** Returns a script that exits if an untrusted user could redirect a program that opens a home directory by name. */
 export const requirePrivateHome = (home: string): Script =>
