@@ -40,8 +40,13 @@ describeLab("a host that pulls its configuration", { timeout: 300_000 }, () => {
 
     const pull = () => host.must("systemctl start conn3x-pull; echo $? $(cat /etc/pulled)");
     expect(await pull(), await host.must("journalctl -u conn3x-pull")).toBe("0 first\n");
-    await commit('content = "second"');
-    expect(await pull()).toBe("0 second\n");
+    // The first run has written an untracked .gitignore, and the second one appends to the tracked file.
+    for (const pattern of ["*.log", "*.tmp"]) {
+      await host.must("cat >>/srv/origin/.gitignore", `${pattern}\n`);
+      await commit('content = "second"');
+      expect(await pull()).toBe("0 second\n");
+    }
+    expect(await host.must("conn3x -chdir=/srv/infrastructure history")).toMatch(/(?: apply .*){2}/s);
 
     const conn3x = (args: string) => host.exec(`conn3x -chdir=/srv/infrastructure ${args}`);
     expect((await conn3x("kinds")).stdout).toContain("package");
