@@ -41,10 +41,20 @@ export function checkUpdates(
     updates.isReleaseLocked &&
       'the repositories are locked to one release of Amazon Linux. Write "latest" to /etc/dnf/vars/releasever',
     isUnclassified && `updates are pending, but ${manager} does not identify those for security`,
-    listsAge > maxListsDays * 86_400 && `the package lists are over ${maxListsDays} days old. Update them`,
+    listsAge > maxListsDays * 86_400 &&
+      `the package lists are over ${maxListsDays} days old. ${describeRefresh(manager, updates)}`,
   ];
   return [
     ...(isUnclassified ? [] : findings),
     ...reasons.flatMap((reason): CheckResults => (reason ? [{ check, reason }] : [])),
   ];
 }
+
+/**
+ * apt leaves no record of a successful update if the repository is unchanged: the lists keep their times, and its caches
+ * and directories also change after a failed update. Without the option, apt-get succeeds although a server is unreachable.
+ */
+const describeRefresh = (manager: string, { listsStamp }: SecurityUpdates): string =>
+  manager === "apt"
+    ? `Run apt-get update -o APT::Update::Error-Mode=any && touch ${listsStamp}`
+    : "Update them";

@@ -8,6 +8,8 @@ import { parseUpgrade, queryAvailable, type UpgradeFacts } from "./upgrade/upgra
 export interface SecurityUpdates extends Omit<UpgradeFacts, "available"> {
   /** The time of the package lists, in seconds since the epoch. */
   readonly listsTime: number;
+  /** The file whose modification time records a successful update of the lists. */
+  readonly listsStamp: string;
   readonly upgrades: readonly UpgradeEntry[];
   /** Whether the package manager identifies security updates. Otherwise, all upgrades are listed. */
   readonly isSecurityOnly: boolean;
@@ -44,6 +46,7 @@ fi`,
         listsTime: sections
           .lines("list-times")
           .reduce((latest, line) => Math.max(latest, Number(line) || 0), 0),
+        listsStamp: lists.stamp,
         upgrades: parseEntries(available).filter(
           ({ action }) => action === "upgrade" || action === "install",
         ),
