@@ -96,6 +96,7 @@ export { mayDeleteContents } from "./review/retain-shared.ts";
 export { withDeliveredFiles } from "./review/delivered-files.ts";
 export { findMentionedObject } from "./claims/find-mentioned-object.ts";
 export { listStoredClaims } from "./claims/list-claims.ts";
+export { plainObject } from "./terraform-value-conversion.ts";
 export { managesObject } from "./claims/manages-object.ts";
 export { createObstacleCheck } from "./handlers/find-run-evidence.ts";
 export { meetsHandlerNeed } from "./handlers/meets-handler-need.ts";

@@ -57,7 +57,7 @@ export {
   listSecretVariableStrings,
 } from "./inspect/static-evaluation.ts";
 export { createHostNameLookup, type SelectedHosts, selectHosts, type TargetHost } from "./inspect/hosts.ts";
-export { createStoredStepLookup } from "./inspect/stored-steps.ts";
+export { createStoredStepLookup, type StoredStepLookup } from "./inspect/stored-steps.ts";
 export { type ResourceGraphNode, buildResourceGraph } from "./inspect/resource-graph.ts";
 export { maskConfiguredSecrets, validateHosts, withUnreadVariables } from "./inspect/validate.ts";
 

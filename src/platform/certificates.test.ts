@@ -5,11 +5,12 @@ import { type Certificate, expiresSoon, findLimitingCertificate, listCertificate
 const now = new Date("2030-06-01T00:00:00Z");
 const inDays = (days: number): Date => new Date(now.getTime() + days * 86_400_000);
 
-const certificate = (lifetime: number, left: number, isAuthority = false): Certificate => ({
+const certificate = (lifetime: number, left: number, role: Certificate["role"] = "leaf"): Certificate => ({
   subject: `CN=${left}`,
+  fingerprint: "",
   validFrom: inDays(left - lifetime),
   expires: inDays(left),
-  isAuthority,
+  role,
 });
 
 it("lists the certificates among other text, with CRLF or indentation, and skips a damaged block", () => {
@@ -21,7 +22,8 @@ it("lists the certificates among other text, with CRLF or indentation, and skips
     subject: "C=US, O=Internet Security Research Group, CN=ISRG Root X1",
     validFrom: new Date("2015-06-04T11:04:38Z"),
     expires: new Date("2035-06-04T11:04:38Z"),
-    isAuthority: true,
+    fingerprint: expect.stringMatching(/^96:BC:EC:06:/),
+    role: "authority",
   });
 });
 
@@ -40,8 +42,8 @@ it.each([
 
 it("judges a chain by its leaf, and a bundle by its newest authority", () => {
   const leaf = certificate(90, 60);
-  const oldRoot = certificate(3650, -5, true);
-  const newRoot = certificate(3650, 900, true);
+  const oldRoot = certificate(3650, -5, "authority");
+  const newRoot = certificate(3650, 900, "authority");
   expect(findLimitingCertificate([leaf, oldRoot, newRoot])).toBe(leaf);
   expect(findLimitingCertificate([newRoot, oldRoot])).toBe(newRoot);
   expect(findLimitingCertificate([oldRoot])).toBe(oldRoot);

@@ -1,13 +1,14 @@
-/** @module Reads X.509 certificates from PEM text, and decides whether they need to be renewed. */
+/** @module Reads X.509 certificates in PEM and DER format, and decides whether they need to be renewed. */
 import { X509Certificate } from "node:crypto";
 
 export interface Certificate {
   /** The distinguished name on one line, or else the alternative names. It is untrusted text. */
   readonly subject: string;
+  readonly fingerprint: string;
   readonly validFrom: Date;
   readonly expires: Date;
-  /** Whether it is a CA certificate or is self-signed, as old roots without extensions are. */
-  readonly isAuthority: boolean;
+  /** An issuer is in the chain of a leaf in the same file. An authority is any other CA or self-signed certificate. */
+  readonly role: "leaf" | "issuer" | "authority";
 }
 
 const pemBlock = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----/g;
@@ -16,25 +17,55 @@ const dayMilliseconds = 24 * 60 * 60 * 1000;
 
 /** Returns the certificates in a text, in their order. Other text and blocks that cannot be parsed are skipped. */
 export const listCertificates = (text: string): readonly Certificate[] =>
-  text
-    .matchAll(pemBlock)
-    .flatMap(([, base64]) => parseCertificate(Buffer.from(base64!, "base64")))
-    .toArray();
+  parseCertificates(
+    text
+      .matchAll(pemBlock)
+      .map(([, base64]) => Buffer.from(base64!, "base64"))
+      .toArray(),
+  );
 
-function parseCertificate(der: Buffer): readonly Certificate[] {
+/** Parses the DER certificates of one file, and skips those that are invalid. */
+export function parseCertificates(blocks: readonly Buffer[]): readonly Certificate[] {
+  const all = blocks.flatMap((der) => parseBlock(der) ?? []);
+  const issuers = findIssuers(all);
+  const getRole = (parsed: X509Certificate): Certificate["role"] => {
+    if (issuers.has(parsed)) return "issuer";
+    return isAuthority(parsed) ? "authority" : "leaf";
+  };
+  return all.map((parsed) => ({
+    subject: parsed.subject?.replaceAll("\n", ", ") ?? parsed.subjectAltName ?? "",
+    fingerprint: parsed.fingerprint256,
+    validFrom: parsed.validFromDate,
+    expires: parsed.validToDate,
+    role: getRole(parsed),
+  }));
+}
+
+function parseBlock(der: Buffer): X509Certificate | undefined {
   try {
-    const parsed = new X509Certificate(der);
-    return [
-      {
-        subject: parsed.subject?.replaceAll("\n", ", ") ?? parsed.subjectAltName ?? "",
-        validFrom: parsed.validFromDate,
-        expires: parsed.validToDate,
-        isAuthority: parsed.ca || parsed.subject === parsed.issuer,
-      },
-    ];
+    return new X509Certificate(der);
   } catch {
-    return [];
+    return undefined;
   }
+}
+
+/** Old roots have no extensions, and are only recognised as self-signed. */
+const isAuthority = ({ ca, subject, issuer }: X509Certificate): boolean => ca || subject === issuer;
+
+/** Returns the authorities in the chains of the leaves. Among the versions of an issuer, the one that expires last counts. */
+function findIssuers(all: readonly X509Certificate[]): ReadonlySet<X509Certificate> {
+  const authorities = all
+    .filter(isAuthority)
+    .sort((a, b) => b.validToDate.getTime() - a.validToDate.getTime());
+  const bySubject = Map.groupBy(authorities, ({ subject }) => subject);
+  const leaves = new Set(all.filter((one) => !isAuthority(one)));
+  const chains = new Set(leaves);
+  // The loop also visits the issuers that it adds, each of them once.
+  for (const certificate of chains) {
+    const issuer = bySubject.get(certificate.issuer)?.find((one) => certificate.checkIssued(one));
+    if (issuer !== undefined) chains.add(issuer);
+  }
+  return chains.difference(leaves);
 }
 
 /**
@@ -49,10 +80,10 @@ export function expiresSoon({ validFrom, expires }: Certificate, now: Date): boo
 }
 
 /**
- * Returns the certificate whose expiry ends the use of a file: the end-entity certificate that expires first, or else the
+ * Returns the certificate whose expiry ends the use of a file: the leaf or issuer that expires first, or else the
  * authority that expires last. Bundles and chains often keep an old root, which does no harm.
  */
 export function findLimitingCertificate(certificates: readonly Certificate[]): Certificate | undefined {
   const byExpiry = certificates.toSorted((a, b) => a.expires.getTime() - b.expires.getTime());
-  return byExpiry.find(({ isAuthority }) => !isAuthority) ?? byExpiry.at(-1);
+  return byExpiry.find(({ role }) => role !== "authority") ?? byExpiry.at(-1);
 }

@@ -1,6 +1,7 @@
 /** @module Runs a read-only survey on the selected hosts, for `conn3x access` and `conn3x health`. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
+import type { StoredStepLookup } from "../../engine/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StoredInstance } from "../../survey/index.ts";
 import type { CommandContext } from "../command.ts";
@@ -17,7 +18,11 @@ export type SurveyOption = AdHocOption | StateOption | EngineOption;
 type HostSurvey = (
   name: string,
   session: ReadOnlySession,
-  request: { readonly host: string; readonly instances: readonly StoredInstance[] },
+  request: {
+    readonly host: string;
+    readonly instances: readonly StoredInstance[];
+    readonly findByType: StoredStepLookup["findByType"];
+  },
 ) => Promise<void>;
 
 interface SurveyOutcome {
@@ -38,12 +43,13 @@ export async function surveyHosts(
   const read = new Set<string>();
   const failed = new Set<string | undefined>();
   async function surveyAll(runner: HostRunner) {
-    const findSteps = await readStoredSteps(context, runner);
-    if (findSteps === undefined) return undefined;
+    const steps = await readStoredSteps(context, runner);
+    if (steps === undefined) return undefined;
+    const { findOnHost, findByType } = steps;
     const names = nameHostFolders(runner.hosts);
     await runner.forEach(runner.hosts, {
       run: (target, session) =>
-        survey(names.get(target)!, session, { host: target.host, instances: findSteps(target) }),
+        survey(names.get(target)!, session, { host: target.host, instances: findOnHost(target), findByType }),
       finished(target, failure) {
         if (failure === undefined) read.add(names.get(target)!);
         else failed.add(target.host);

@@ -1,5 +1,6 @@
 /** @module Implements `conn3x health`, which lists the conditions that need attention on the hosts. */
 import { surveyHealth } from "../../survey/index.ts";
+import { isStateless } from "../ad-hoc/read-stored-steps.ts";
 import { type SurveyOption, surveyHosts, surveyJson } from "../ad-hoc/survey-hosts.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { healthMetrics } from "../health/health-metrics.ts";
@@ -24,7 +25,7 @@ export async function runHealth(context: CommandContext<SurveyOption | HealthOpt
     printsMetrics ? { ...context, terminal: reserveStdout(terminal, true) } : context,
     async (name, session, request) => report.add(name, await surveyHealth(session, request)),
   );
-  const summary = report.summarize(coverage);
+  const summary = report.summarize(coverage, isStateless(context) ? ["certificate"] : []);
   if (options.flag("json")) terminal.json(surveyJson(summary, diagnostics));
   else if (hasStarted && !printsMetrics) terminal.out(healthText(summary));
   const hasFailed = !hasStarted || isInterrupted || hasOtherErrors;

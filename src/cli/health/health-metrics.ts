@@ -9,8 +9,9 @@ export function healthMetrics(summary: HealthSummary, workspace: string, hasFail
   const countFindings = createCounter(summary.findings);
   const countGaps = createCounter(summary.unchecked);
   const unread = new Set(summary.unread_hosts);
+  const performed = healthChecks.filter((check) => !summary.skipped_checks.includes(check));
   const checks = [...summary.read_hosts, ...unread].flatMap((host) =>
-    healthChecks.map((check) => ({
+    performed.map((check) => ({
       labels: { workspace, host, check },
       count: countFindings(host, check),
       isComplete: !unread.has(host) && countGaps(host, check) === 0,

@@ -69,6 +69,7 @@ function warnAbout(certificate: Certificate | undefined, setting: string, place:
   if (!expiresSoon(certificate, now)) return [];
   const verb = certificate.expires < now ? "expired" : "expires";
   const day = certificate.expires.toISOString().slice(0, 10);
-  const detail = `The certificate in ${place} ${verb} on ${day} (UTC). Replace it with a renewed certificate.`;
+  const noun = certificate.role === "issuer" ? "An issuer's certificate" : "The certificate";
+  const detail = `${noun} in ${place} ${verb} on ${day} (UTC). Replace it with a renewed certificate.`;
   return [warningAt(setting, "certificate-expiring", "Expiring certificate", detail)];
 }

@@ -1,8 +1,9 @@
-/** @module Finds the steps of a host in a state, without a plan and without decoding the instances of other hosts. */
+/** @module Finds the steps of a host in a state, without a plan and without decoding instances that are not needed. */
 import { decodePrivate, isDelegated, lastApplied, type Provider, providerSchema } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getDeclaredRoute } from "../../host/login/index.ts";
 import type { StoredInstance as StoredStep } from "../../survey/index.ts";
+import { memoizeByString } from "../../values/memoize.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stepPath } from "../../values/step-name.ts";
@@ -11,9 +12,15 @@ import type { StateFile } from "../state/state.ts";
 import { listStoredInstances } from "../state/stored-instances.ts";
 import type { TargetHost } from "./hosts.ts";
 
+export interface StoredStepLookup {
+  /** Lists the instances on a host's machine, including the steps of other hosts that act on it with `run_on`. */
+  readonly findOnHost: (target: TargetHost) => readonly StoredStep[];
+  /** Lists the instances of a resource type on all hosts. The result is cached. */
+  readonly findByType: (type: string) => readonly StoredStep[];
+}
+
 /**
- * Returns a function that lists the instances on a host's machine, as they were last applied. They include the steps of
- * other hosts that act on it with `run_on`.
+ * Returns functions that list the instances of a state, as they were last applied.
  *
  * @param report receives the errors for instances that cannot be decoded
  */
@@ -21,7 +28,7 @@ export function createStoredStepLookup(
   state: StateFile,
   provider: Pick<Provider, "upgradeState">,
   report: (diagnostics: readonly Diagnostic[]) => void,
-): (target: TargetHost) => readonly StoredStep[] {
+): StoredStepLookup {
   const all = listStoredInstances(state).map((one) => ({
     ...one,
     subject: getInstanceSubject(undefined, one.resource, one.stored.key),
@@ -45,10 +52,12 @@ export function createStoredStepLookup(
     mayBeDelegated.flatMap(decode).filter(({ object }) => isDelegated(object)),
     ({ machine }) => machine,
   );
-  return ({ host, circuit }) => {
+  const findOnHost = ({ host, circuit }: TargetHost) => {
     const own = (byHost.get(host) ?? []).flatMap(decode).filter(({ object }) => !isDelegated(object));
     // Two circuits can use one name for different machines.
     const machine = (own.find((one) => one.circuit === circuit) ?? own[0])?.machine;
     return [...own.filter((one) => one.machine === machine), ...((machine && delegated.get(machine)) || [])];
   };
+  const findByType = memoizeByString(100, (type) => all.filter((one) => one.type === type).flatMap(decode));
+  return { findOnHost, findByType };
 }

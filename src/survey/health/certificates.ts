@@ -4,22 +4,23 @@ import { listStoredClaims } from "../../core/index.ts";
 import { lines, type Script, script } from "../../host/shell/script.ts";
 import { type Claim, expandEntries, isFilePart } from "../../model/claim.ts";
 import { getKeyPath, getProperty } from "../../model/key.ts";
-import { expiresSoon, findLimitingCertificate, listCertificates } from "../../platform/certificates.ts";
+import { findLimitingCertificate, parseCertificates } from "../../platform/certificates.ts";
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { StoredInstance } from "../compare/claims.ts";
 import type { CheckResults } from "./finding.ts";
+import { findRemedy, type RenewalContext } from "./renewals.ts";
 
 /** A file that may contain certificates. */
 export interface CandidateFile {
   readonly path: string;
   readonly step: string | undefined;
-  readonly remedy: string;
+  readonly writer: RenewalContext["writer"];
 }
 
-/** A file with such a name is reported if it has no certificate. Other `.pem` files may hold just a key. */
+/** A file with such a name is reported if it has content but no certificate. Other `.pem` and `.der` files may hold a key. */
 const certificateName = /\.(?:crt|cer|cert)$|\/(?:cert|fullchain)\.pem$/;
 
 /** The number of paths in one command, which stays below the kernel's limit for arguments. */
@@ -30,14 +31,14 @@ export function listCandidateFiles(instances: readonly StoredInstance[]): readon
   const files = instances.flatMap(({ type, object, name: step }): readonly CandidateFile[] => {
     const lineage = type === "conn3x_custom" && getPath(unmarkDeep(object).value, at("name"))?.data;
     if (typeof lineage === "string" && /^\/etc\/letsencrypt\/live\/[^/]+$/.test(lineage))
-      return [{ path: `${lineage}/fullchain.pem`, step, remedy: "Run certbot renew on the host" }];
+      return [{ path: `${lineage}/fullchain.pem`, step, writer: "acme" }];
     const claims = listStoredClaims(type, object);
     // A tree can have many thousands of files, so their names select them.
     const entries = listWrittenFiles(claims.flatMap((claim) => expandEntries(claim))).filter(
-      (path) => certificateName.test(path) || path.endsWith(".pem"),
+      (path) => certificateName.test(path) || /\.(?:pem|der)$/.test(path),
     );
-    const remedy = type === "conn3x_certificate" ? "Run conn3x apply" : "Renew it, and run conn3x apply";
-    return [...listWrittenFiles(claims), ...entries].map((path) => ({ path, step, remedy }));
+    const writer = type === "conn3x_certificate" ? "step" : undefined;
+    return [...listWrittenFiles(claims), ...entries].map((path) => ({ path, step, writer }));
   });
   return [...new Map(files.map((file) => [file.path, file])).values()];
 }
@@ -58,26 +59,34 @@ export function buildCertificatesScript(files: readonly CandidateFile[]): Script
 export function checkCertificates(
   sections: Sections,
   files: readonly CandidateFile[],
-  now: Date,
+  { findByType, now }: Omit<RenewalContext, "writer">,
 ): CheckResults {
   const check = "certificate";
   if (sections.has("certificates-failed")) return [{ check, reason: "the managed files could not be read" }];
-  const blocksByPath = Map.groupBy(sections.lines("certificates"), (line) =>
+  const linesByPath = Map.groupBy(sections.lines("certificates"), (line) =>
     line.slice(line.indexOf(" ") + 1),
   );
-  return files.flatMap(({ path, step, remedy }): CheckResults => {
-    const blocks = (blocksByPath.get(path.replaceAll("\n", " ")) ?? []).map((line) => line.split(" ", 1)[0]);
-    if (blocks.length === 0 && !certificateName.test(path)) return [];
-    const certificates = blocks.flatMap((base64) =>
-      listCertificates(`-----BEGIN CERTIFICATE-----${base64}-----END CERTIFICATE-----`),
-    );
+  return files.flatMap(({ path, step, writer }): CheckResults => {
+    const words = (linesByPath.get(path.replaceAll("\n", " ")) ?? []).map((line) => line.split(" ", 1)[0]!);
+    const isPlaceholder = words[0] === "empty:" && writer === undefined;
+    if (isPlaceholder) return [];
+    const certificates = parseCertificates(words.map(decodeBlock));
+    // Only a PEM marker shows that a certificate is meant. Other DER files, such as revocation lists, begin like one.
+    const pemBlocks = words.filter((word) => !word.includes(":")).length;
     const certificate = findLimitingCertificate(certificates);
-    if (certificate === undefined || certificates.length < blocks.length)
-      return [{ check, reason: `${path} is missing, too large or not a valid PEM certificate` }];
-    if (!expiresSoon(certificate, now)) return [];
+    const isMissing = certificate === undefined && certificateName.test(path);
+    if (isMissing || certificates.length < pemBlocks)
+      return [{ check, reason: `${path} is missing, too large or not a valid certificate` }];
+    if (certificate === undefined) return [];
+    const remedy = findRemedy(certificate, { writer, findByType, now });
+    if (remedy === undefined) return [];
     const expires = certificate.expires.toISOString();
     const verb = certificate.expires < now ? "expired" : "expires";
     const detail = `${verb} ${expires.slice(0, "YYYY-MM-DD".length)}, ${certificate.subject}`;
     return [{ check, name: path, detail, step, expires, remedy }];
   });
 }
+
+/** Decodes the first word of a line that `c3x_print_certificates` has printed. */
+const decodeBlock = (word: string): Buffer =>
+  word.startsWith("der:") ? Buffer.from(word.slice("der:".length), "hex") : Buffer.from(word, "base64");

@@ -34,17 +34,47 @@ c3x_print_usage() {
 # c3x_print_certificates PATH...
 # Prints "BASE64 PATH" for each PEM certificate in the regular files of at most 1 MiB, and "- PATH" for an unreadable file or an
 # unfinished certificate. A block is only printed after its end marker, and any other marker cancels it, so a key cannot be printed.
+# It also prints "der:HEX PATH" for each certificate of a DER file, and "empty: PATH" for a file with only white space.
 c3x_print_certificates() {
   c3x_has awk || { c3x_section certificates-failed; return; }
   c3x_section certificates
+  # A file without a size is not opened, because reading one in /proc can block. BusyBox skips "-exec +" in parentheses.
   # shellcheck disable=SC2016 # awk expands the variables.
-  LC_ALL=C timeout 60 find -L "$@" -maxdepth 0 -type f -size +0 -size -2049 -exec awk '
+  LC_ALL=C timeout 60 find -L "$@" -maxdepth 0 -type f -size 0 -exec awk '
+BEGIN {
+  for (i = 1; i < ARGC; i++) {
+    gsub(/\n/, " ", ARGV[i])
+    print "empty:", ARGV[i]
+  }
+}' {} + -o -type f -size -2049 -exec awk '
+function decode(hex,    position, value) {
+  for (position = 1; position <= length(hex); position++)
+    value = value * 16 + index("123456789abcdef", substr(hex, position, 1))
+  return value
+}
+# A certificate is a sequence in a sequence that begins with a version or a serial number (RFC 5280), unlike any format for keys.
+function print_der(file, path,    command, row, hex, digits, size) {
+  gsub("\047", "\047\"\047\"\047", file)
+  command = "od -An -v -tx1 -N 65536 <\047" file "\047"
+  while ((command | getline row) > 0) hex = hex row
+  close(command)
+  gsub(/ /, "", hex)
+  while (hex ~ /^30(81..|82....)30([0-7].|81..|82....)(a0030201|02)/) {
+    digits = 2 * substr(hex, 4, 1)
+    size = 4 + digits + 2 * decode(substr(hex, 5, digits))
+    if (size > length(hex)) return
+    print "der:" substr(hex, 1, size), path
+    hex = substr(hex, size + 1)
+  }
+}
 BEGIN {
   for (i = 1; i < ARGC; i++) {
     path = ARGV[i]
     gsub(/\n/, " ", path)
     inside = 0
+    start = ""
     while ((status = (getline line < ARGV[i])) > 0) {
+      if (start == "" && line ~ /[^ \t\r]/) start = substr(line, 1, 2)
       if (inside) gsub(/[ \t\r]/, "", line)
       if (inside && line ~ "^[A-Za-z0-9+/=]*$") { block = block line; continue }
       if (inside) print (line ~ /^-----ENDCERTIFICATE-----/ ? block : "-"), path
@@ -52,7 +82,9 @@ BEGIN {
       block = ""
     }
     if (inside || status < 0) print "-", path
+    else if (start == "") print "empty:", path
     close(ARGV[i])
+    if (start == "0\201" || start == "0\202") print_der(ARGV[i], path)
   }
 }' {} +
   # find exits with 1 if a file is missing.

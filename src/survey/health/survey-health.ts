@@ -15,6 +15,7 @@ import { checkClock } from "./clock.ts";
 import { buildUsageScript, checkFileSystems, listMountPoints } from "./file-systems.ts";
 import type { HostHealth } from "./finding.ts";
 import healthLibrary from "./health.sh";
+import type { InstanceLookup } from "./renewals.ts";
 import { checkFailedUnits, checkOutdatedServices, checkReboot } from "./services.ts";
 import { checkUpdates } from "./updates.ts";
 
@@ -23,12 +24,13 @@ interface HealthRequest {
   readonly host: string;
   /** The resource instances on the host, with the names of their steps. */
   readonly instances: readonly StoredInstance[];
+  readonly findByType: InstanceLookup;
 }
 
 /** @throws HostError if a request fails, or the effective user is not root */
 export async function surveyHealth(
   session: ReadOnlySession,
-  { host, instances }: HealthRequest,
+  { host, instances, findByType }: HealthRequest,
 ): Promise<HostHealth> {
   const run = createQueryRunner(
     session,
@@ -60,7 +62,7 @@ c3x_print_failed_units ${init}`,
         ...checkFailedUnits(sections, init),
         ...checkFileSystems(sections, mountPoints),
         ...checkClock(clock),
-        ...checkCertificates(sections, files, new Date()),
+        ...checkCertificates(sections, files, { findByType, now: new Date() }),
       ];
       return {
         findings: results.filter((one) => "remedy" in one),

@@ -1,4 +1,6 @@
 /** Causes each condition that `conn3x health` reports. The host's own tools supply the expected values. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { HealthSummary } from "../../../src/cli/health/health-report.ts";
 import type { HealthCheck } from "../../../src/survey/index.ts";
@@ -111,10 +113,14 @@ describeLab("conn3x health", { timeout: 300_000 }, () => {
   });
 
   test("reports the managed certificates that expire soon, and prints metrics that promtool accepts", async () => {
-    const { health, run, must, configure, apply, write, read } = await createProject(1);
+    const { health, run, must, configure, apply, write, read, directory } = await createProject(1);
     await must(
       `apt-get -qy install openssl promtool\n${issueFunction}\nissue soon 2; issue gone -1; issue late 200`,
     );
+    await must(`set -e; cd /root
+      openssl x509 -in soon.crt -outform der -out soon.der; openssl x509 -in late.crt -outform der -out late.cer
+      openssl req -x509 -key late.key -subj /CN=issuer -days 3 -out issuer.crt
+      openssl x509 -req -in soon.csr -CA issuer.crt -CAkey late.key -days 200 -out leaf.crt`);
     const cat = (names: string) => must(`cd /root; cat ${names}`);
     write("both", await cat("soon.key soon.crt"));
     write("windows", `\uFEFF${(await cat("gone.crt")).replaceAll("\n", "\r\n")}`);
@@ -122,11 +128,15 @@ describeLab("conn3x health", { timeout: 300_000 }, () => {
     write("bundle", await cat("gone.crt late.crt"));
     write("key", await cat("soon.key"));
     write("tree/site.pem", await cat("soon.crt"));
+    write("tree/placeholder.crt", "");
+    write("chain", await cat("leaf.crt issuer.crt"));
+    for (const name of ["soon.der", "late.cer"])
+      writeFileSync(join(directory, "tree", name), Buffer.from(await must(`base64 /root/${name}`), "base64"));
     const file = (name: string, path = `/srv/${name}.pem`) =>
       `step "${name}" {\nfile {\npath = ${JSON.stringify(path)}\nsource = "${name}"\nmode = "0600"\n}\n}`;
-    configure(`${[file("both", '/srv/a "b\\ é'), file("windows"), file("late", "/srv/late.crt"), file("bundle"), file("key")].join("\n")}
+    configure(`${[file("both", '/srv/a "b\\ é'), file("windows"), file("late", "/srv/late.crt"), file("bundle"), file("chain"), file("key")].join("\n")}
       step "tree" {\ntree {\npath = "/srv/tree"\nsource = "tree"\n}\n}
-      module "certificates" {\nsource = "conn3x//certificates"\nauthority_host = "web1"\ncertificates = { shop = {} }\n}
+      module "certificates" {\nsource = "conn3x//certificates"\nauthority_host = "web1"\nvalid_days = 7\ncertificates = { shop = {}, mail = {} }\n}
       step "acme" {\ncustom {\nname = "/etc/letsencrypt/live/shop"\nwant = "x"\nread = "test -d $CONN3X_NAME && echo x"
       update = "mkdir -p $CONN3X_NAME; ln -s /root/soon.crt $CONN3X_NAME/fullchain.pem"\n}\n}`);
     await apply();
@@ -137,11 +147,14 @@ describeLab("conn3x health", { timeout: 300_000 }, () => {
       "web/acme",
       "web/both",
       expect.stringMatching(/^web\/certificates\/certificate/),
+      "web/chain",
+      "web/tree",
       "web/tree",
       "web/windows",
     ]);
     for (const { name, expires } of found) {
-      const end = await must(`openssl x509 -noout -enddate -in '${name}' | cut -d= -f2`);
+      const path = name === "/srv/chain.pem" ? "/root/issuer.crt" : name;
+      const end = await must(`openssl x509 -noout -enddate -in '${path}' | cut -d= -f2`);
       expect(new Date(expires!)).toEqual(new Date(end));
     }
     expect(summary.unchecked).toEqual([]);
@@ -156,7 +169,7 @@ describeLab("conn3x health", { timeout: 300_000 }, () => {
     const metrics = await run(2, "health", "-format=prometheus");
     await checkMetrics(metrics);
     expect(metrics).toContain(
-      'conn3x_health_findings{workspace="default",host="web1",check="certificate"} 4\n',
+      'conn3x_health_findings{workspace="default",host="web1",check="certificate"} 6\n',
     );
     expect(metrics).toContain(
       'conn3x_health_complete{workspace="default",host="web1",check="certificate"} 0\n',
@@ -188,10 +201,23 @@ describeLab("conn3x health", { timeout: 300_000 }, () => {
     });
     await must("umount /var/tmp");
     await must("touch -d '9 days ago' /var/lib/apt/lists/*security*Release");
-    expect(await health(3)).toMatchObject({
+    const outdated = await health(3);
+    expect(outdated).toMatchObject({
       unchecked: [{ reason: expect.stringContaining("over 7 days old") }],
       package_lists: [{ age_days: 9 }],
     });
+    await must(outdated.unchecked[0]!.reason.split("Run ")[1]!);
+    // Over HTTP, apt leaves the time of an unchanged list as it is.
+    await must("touch -d '9 days ago' /var/lib/apt/lists/*security*Release");
+    expect(await health(0)).toMatchObject({ package_lists: [{ age_days: 0 }] });
+    const login = [
+      "-user=deploy",
+      `-private-key=${lab.lab.keyFile}`,
+      `-known-hosts=${lab.lab.knownHostsFile}`,
+    ];
+    const stateless = ["health", `-host=${lab.hosts[0].address}`, ...login];
+    expect(await run(0, ...stateless)).toContain("The certificate check needs a state");
+    expect(await run(0, ...stateless, "-format=prometheus")).not.toContain('check="certificate"');
     await must("rm /etc/apt/sources.list.d/main-security.list; apt-get -q update");
     expect(await run(3, "health")).toContain("no security repository");
     await must("rm /var/lib/apt/lists/*_*");
@@ -204,12 +230,7 @@ describeLab("conn3x health", { timeout: 300_000 }, () => {
     expect(read("health.prom")).toMatch(/^conn3x_health_complete.*host="b".* 0$/m);
     expect(read("health.prom")).not.toMatch(/^conn3x_health_findings/m);
     write("main.circuit.hcl", "circuit {");
-    const login = [
-      "-user=deploy",
-      `-private-key=${lab.lab.keyFile}`,
-      `-known-hosts=${lab.lab.knownHostsFile}`,
-    ];
-    expect(await run(3, "health", `-host=${lab.hosts[0].address}`, ...login)).toContain("Checked 1 host,");
+    expect(await run(3, ...stateless)).toContain("Checked 1 host,");
     expect(await run(1, "health", "-format=prometheus", "-json")).toContain("Conflicting options");
     await run(1, "health", "-format=prometheus", "-out=health.prom");
     expect(read("health.prom")).toContain('conn3x_health_success{workspace="default"} 0\n');

@@ -31,6 +31,11 @@ export const getValidDays = ({
   readonly is_ca: boolean;
 }): number => valid_days ?? (is_ca ? 3650 : 365);
 
+/** Returns the number of days before its expiry from which a certificate is reissued. */
+export const getRenewDays = (
+  settings: Pick<Stored<CertificateSettings>, "renew_days" | "valid_days" | "is_ca">,
+): number => settings.renew_days ?? getValidDays(settings) / 3;
+
 export function buildProfile(settings: Stored<CertificateSettings>): DesiredCertificateFields {
   const commonName = settings.common_name ?? "";
   const isCa = settings.is_ca;
@@ -51,6 +56,6 @@ export function buildProfile(settings: Stored<CertificateSettings>): DesiredCert
       (name) => usageIds[name]!,
     ),
     validDays: getValidDays(settings),
-    renewDays: settings.renew_days ?? getValidDays(settings) / 3,
+    renewDays: getRenewDays(settings),
   };
 }
