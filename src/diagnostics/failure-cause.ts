@@ -21,6 +21,8 @@ const failureCauses = [
   "sensitivity-unset",
   // The user that runs the script lacks search (`x`) permission on a parent directory.
   "search-denied",
+  // A directory is at the path of a file.
+  "is-directory",
   // A command that reads the host's current state failed, timed out or returned unexpected output.
   "query-failed",
   // Several container engines are installed on the host, and the step does not specify which one to use.

@@ -198,6 +198,17 @@ describe.each([
     },
   );
 
+  test.each(routes.filter(([name]) => ["file", "download"].includes(name)))(
+    "%s advises naming the file if its path is a directory",
+    async (name, _, settings) => {
+      const advice = 'add the name of the file to "path"';
+      expect(JSON.stringify(await plan(name, settings(join(root, "real"))))).toContain(
+        "add the name of the file",
+      );
+      expect(await apply(name, settings(join(root, "real")))).toContain(advice);
+    },
+  );
+
   test.each(routes.filter(([name]) => ["file", "directory", "link", "download", "tree"].includes(name)))(
     "an apply of %s does not advise removing a %s that it could not inspect",
     async (name, _, settings) => {

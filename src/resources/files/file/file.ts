@@ -193,7 +193,8 @@ function writeFile({
   const put = { ...putContent(body.content, { ...options, mode }), ...(isSecret && { isSecret }) };
   if (facts === null) return [{ ...put, parents: true, isNew: true }];
   const problem = describeNonFile(path, desired, facts);
-  if (problem !== undefined) return [refuseWrite(problem)];
+  if (problem !== undefined)
+    return [refuseWrite(problem, facts.kind === "directory" ? "is-directory" : undefined)];
   if (isNew || facts.kind !== "file" || facts.sha256 !== body.sha256) return [put];
   const adjust = adjustMetadata(path, desired, facts);
   // If other users can replace the file, chown and chmod would be open to a race condition. Write a new file with the

@@ -175,7 +175,8 @@ export function checkWholeFile({
 }): readonly Diagnostic[] {
   if (facts === null || planned.follow instanceof Unknown) return [];
   const problem = describeNonFile(planned.path, planned, facts);
-  if (problem !== undefined) return [pathConflictWarning(problem)];
+  if (problem !== undefined)
+    return [pathConflictWarning(problem, facts.kind === "directory" ? "is-directory" : undefined)];
   if (facts.kind !== "file" || !isFile(facts, planned)) return [];
   return hasDesiredHash(facts.sha256, planned)
     ? []

@@ -172,7 +172,7 @@ function applyDownload({
   };
   if (facts === null) return [download];
   const other = describeNonFile(path, desired, facts);
-  if (other !== undefined) return [refuse(other)];
+  if (other !== undefined) return [refuse(other, facts.kind === "directory" ? "is-directory" : undefined)];
   if (facts.kind !== "file" || facts.sha256 !== desired.sha256) return [download];
   const adjust = adjustMetadata(path, desired, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;
