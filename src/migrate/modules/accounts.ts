@@ -1,10 +1,11 @@
 /** @module Translates the modules that manage accounts and their access. */
 import { call, type Expr, hcl, index, list, literal, literalValue, template } from "../expression/expr.ts";
-import { and, conditional, equals, mapValue, not, orElse } from "../expression/logic.ts";
+import { and, conditional, equals, mapValue, not, or, orElse } from "../expression/logic.ts";
 import { asList } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import {
   branch,
+  forbid,
   hasSample,
   isPossible,
   isSet,
@@ -89,7 +90,12 @@ const user: ModuleTranslator = {
       task.takeBool("system"),
     ];
     const isPresent = not(equals(orElse(state, "present"), "absent"));
-    if (isPossible(isTrue(task.takeBool("force")))) task.differ("forced-removal");
+    const canForce = or(not(isPresent), isTrue(task.takeBool("generate_ssh_key")));
+    forbid(
+      task,
+      and(isTrue(task.takeBool("force")), canForce),
+      "With force, Ansible removes an account that is in use, or overwrites its SSH key. The steps do neither.",
+    );
     const password = takePassword(task);
     const hash = password.password_hash as Expr | undefined;
     if (isPossible(and(isPresent, not(isSet(hash))))) task.differ("no-password");
@@ -176,8 +182,7 @@ const authorizedKey: ModuleTranslator = {
   names: ["authorized_key"],
   becomes: "`authorized_key`. Keys from a URL are manual.",
   translate(task) {
-    task.ignore("validate_certs", "follow");
-    takeDefaults(task, { comment: null });
+    takeDefaults(task, { comment: null, follow: false });
     const [owner, key, options] = [
       takeRequired(task, "user"),
       takeRequired(task, "key"),
@@ -247,7 +252,7 @@ const sudoers: ModuleTranslator = {
   becomes: "`sudoers` with the same content.",
   translate(task) {
     takeDefaults(task, { sudoers_path: "/etc/sudoers.d", defaults: null });
-    task.ignore("validation");
+    restrict(task, "validation", task.takeString("validation"), ["detect", "required"]);
     const [member, team, commands] = [
       task.takeString("user"),
       task.takeString("group"),

@@ -19,7 +19,6 @@ function testPath(path: Expr): Expr {
 
 /** Takes the parameters that all commands share, and returns the step. */
 function commandSteps(task: ModuleTask, body: Settings): readonly StepDraft[] {
-  task.ignore("warn");
   const [creates, removes] = [task.takeString("creates"), task.takeString("removes")].map(
     (path) => path && exposeHome(task, path),
   );

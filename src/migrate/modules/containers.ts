@@ -47,7 +47,6 @@ const container: ModuleTranslator = {
   becomes: "`container`",
   translate(task) {
     takeDefaults(task, { detach: true, recreate: false, restart: false, privileged: false });
-    task.ignore("container_default_behavior");
     const state = takeState(task, ["started", "stopped", "absent"]);
     const networks = task.takeList("networks");
     const mode = task.takeString("network_mode");

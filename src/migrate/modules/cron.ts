@@ -4,9 +4,9 @@ import { equals, mapValue, not, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import {
   branch,
-  dropParameters,
   hasSample,
   isPossible,
+  takeDefaults,
   takeRequired,
   takeState,
 } from "./parameters/choices.ts";
@@ -21,7 +21,7 @@ interface CronTable {
 }
 
 function takeTable(task: ModuleTask): CronTable {
-  dropParameters(task, "backup");
+  takeDefaults(task, { backup: false });
   const file = task.takeString("cron_file");
   if (file?.nullable)
     task.manual("The parameter cron_file may be omitted. Write one step for a crontab and one for a file.");

@@ -50,7 +50,6 @@ function takeLogin(task: ModuleTask, hostAliases: readonly string[] = []): Setti
 
 function takePostgresLogin(task: ModuleTask): Settings {
   takeDefaults(task, { session_role: null, ssl_mode: "prefer" });
-  task.ignore("trust_input");
   return takeLogin(task, ["host"]);
 }
 
@@ -145,8 +144,6 @@ const postgresqlUser: ModuleTranslator = {
   names: ["postgresql_user"],
   becomes: "`postgresql_role`",
   translate(task) {
-    // Roles belong to the whole server, and the server always stores a hash.
-    task.ignore("db", "login_db", "encrypted");
     takeDefaults(task, { no_password_changes: false, fail_on_user: true });
     const flags = task.takeString("role_attr_flags");
     const attributes = Object.fromEntries(
@@ -180,8 +177,7 @@ const postgresqlPrivs: ModuleTranslator = {
   names: ["postgresql_privs"],
   becomes: "`postgresql_grant`, for a database, a schema, tables or sequences.",
   translate(task) {
-    takeDefaults(task, { target_roles: null });
-    task.ignore("fail_on_role");
+    takeDefaults(task, { target_roles: null, fail_on_role: true });
     task.differ(
       "complete-list",
       "Other privileges of the role on the object are revoked, and state: absent revokes all of them.",
@@ -288,8 +284,7 @@ const mysqlUser: ModuleTranslator = {
   names: ["mysql_user"],
   becomes: "`mysql_user`, and `mysql_grant` for each entry of `priv`.",
   translate(task) {
-    takeDefaults(task, { encrypted: false, host_all: false, subtract_privs: false });
-    task.ignore("column_case_sensitive", "append_privs");
+    takeDefaults(task, { encrypted: false, host_all: false, append_privs: false, subtract_privs: false });
     const tls = task.take("tls_requires");
     if (tls)
       demand(

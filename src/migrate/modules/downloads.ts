@@ -1,21 +1,23 @@
 /** @module Translates the modules that fetch files, archives and repositories, or send HTTP requests. */
-import { call, type Expr, hcl, index, literal, literalValue, template } from "../expression/expr.ts";
-import { conditional, equals, mapValue, not, orElse } from "../expression/logic.ts";
+import { call, type Expr, hcl, index, literal, literalValue, object, template } from "../expression/expr.ts";
+import { and, conditional, equals, mapValue, not, orElse } from "../expression/logic.ts";
 import { withNumbers } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import {
-  dropParameters,
+  forbid,
   hasSample,
-  isPossible,
+  isSet,
   isTrue,
   onlyIf,
+  restrict,
   takeDefaults,
   takeNonEmpty,
   takeRequired,
+  takeSecurityChecks,
 } from "./parameters/choices.ts";
+import { writeToDestination } from "./parameters/destination.ts";
 import {
   ownershipSettings,
-  resolveDestination,
   symbolicModeStep,
   takeFileAttributes,
   takePath,
@@ -24,29 +26,37 @@ import {
 import { quoteWords, sh } from "./parameters/shell-words.ts";
 import { baseName, editOutline, joinList, outline, replaceAll, textIfSet } from "./parameters/strings.ts";
 
-/** Takes `validate_certs`. Conn3x always verifies certificates. */
-export function takeCertificateCheck(task: ModuleTask): void {
-  if (isPossible(not(orElse(task.takeBool("validate_certs"), true))))
-    task.differ("verification-kept", "The server's certificate is verified.");
+/** Takes `validate_certs`, which matters only if the task downloads something. Conn3x always verifies certificates. */
+export function takeCertificateCheck(task: ModuleTask, downloads = true): void {
+  if (!downloads) task.take("validate_certs");
+  else
+    takeSecurityChecks(
+      task,
+      false,
+      ["validate_certs"],
+      "Make the host trust the server's certificate, and remove the parameter.",
+    );
 }
 
 const isUrl = (task: ModuleTask, value: Expr): boolean =>
   outline(value).includes("://") || hasSample(task, value, /:\/\//);
+
+function takeHeaders(task: ModuleTask): Expr | undefined {
+  const headers = task.take("headers");
+  const agent = task.takeString("http_agent");
+  if (agent === undefined) return headers;
+  const agentHeader = mapValue(agent, (name) => object({ "User-Agent": name }));
+  return headers ? call("map", "merge", agentHeader, headers) : agentHeader;
+}
 
 const getUrl: ModuleTranslator = {
   names: ["get_url"],
   becomes: "`download`",
   translate(task) {
     takeCertificateCheck(task);
-    dropParameters(task, "timeout", "tmp_dest", "http_agent", "force_basic_auth");
     takeDefaults(task, { use_proxy: true });
-    if (isPossible(isTrue(task.takeBool("force")))) task.differ("download-once");
     const url = takeRequired(task, "url");
-    const path = resolveDestination(
-      task,
-      takePath(task, "dest"),
-      editOutline(url, (text) => text.replace(/\?[^\0]*$/, "")),
-    );
+    const dest = takePath(task, "dest");
     const digest = takeNonEmpty(task, "sha256sum");
     const checksum =
       takeNonEmpty(task, "checksum") ?? (digest && mapValue(digest, (hex) => template("sha256:", hex)));
@@ -55,18 +65,23 @@ const getUrl: ModuleTranslator = {
       !hasSample(task, checksum, /^sha256:\w+$/)
     )
       task.differ("first-apply-repeats", "Add a SHA-256 checksum to adopt the existing file.");
+    const isPinned = checksum && !isUrl(task, checksum) ? isSet(checksum) : literal(false);
+    forbid(
+      task,
+      and(isTrue(task.takeBool("force")), not(isPinned)),
+      "With force, Ansible downloads the file in every run. A download step needs a checksum or triggers to notice a new version.",
+    );
     const [user, password] = [
       task.takeString("url_username", "username"),
       task.takeString("url_password", "password"),
     ];
     const attributes = takeFileAttributes(task);
     const settings = {
-      path,
       url,
       ...(checksum && isUrl(task, checksum)
         ? { checksum_url: replaceAll(checksum, /^(?:md5|sha\d+):/, "") }
         : { checksum }),
-      headers: task.take("headers"),
+      headers: takeHeaders(task),
       authorization:
         user &&
         mapValue(user, (name) =>
@@ -75,18 +90,24 @@ const getUrl: ModuleTranslator = {
       ...ownershipSettings(attributes),
       ...takeWriteSettings(task),
     };
-    return [
-      { kind: "download", settings, needsParent: path, result: () => ({ dest: path, url }) },
+    const source = editOutline(url, (text) => text.replace(/\?[^\0]*$/, ""));
+    return writeToDestination(task, dest, source, (path) => [
+      {
+        kind: "download",
+        settings: { path, ...settings },
+        needsParent: path,
+        result: () => ({ dest: path, url }),
+      },
       ...symbolicModeStep(path, attributes),
-    ];
+    ]);
   },
 };
 
 const unarchive: ModuleTranslator = {
   names: ["unarchive"],
-  becomes: "`archive`. An archive on the host with `creates` becomes a `command`.",
+  becomes:
+    "`archive`, or a `command` for an archive on the host with `creates`. A task with `mode` is manual.",
   translate(task) {
-    takeCertificateCheck(task);
     const [src, path, creates] = [
       takeRequired(task, "src"),
       takePath(task, "dest"),
@@ -97,8 +118,14 @@ const unarchive: ModuleTranslator = {
     );
     if (isRemote === undefined)
       task.manual("The parameter remote_src is computed. Write an archive step with source or host_source.");
+    takeCertificateCheck(task, isUrl(task, src));
     const options = task.takeList("extra_opts");
     const attributes = takeFileAttributes(task);
+    forbid(
+      task,
+      isSet(attributes.mode ?? attributes.symbolicMode),
+      "An archive step keeps the modes from the archive, so it cannot apply mode.",
+    );
     const [include, exclude] = [task.takeList("include"), task.takeList("exclude")];
     if (
       creates &&
@@ -115,11 +142,8 @@ const unarchive: ModuleTranslator = {
     const strip = options && /^--strip(?:-components)?[= ](\d+)$/.exec(outline(joinList(" ", options)))?.[1];
     if (options && strip === undefined)
       task.manual("Of extra_opts, only --strip-components is supported. Write the archive step by hand.");
-    task.differ(
-      "extracted-files",
-      attributes.mode || attributes.symbolicMode ? "The translation leaves out mode." : undefined,
-    );
-    task.differ("first-apply-repeats");
+    task.differ("extracted-files");
+    if (creates === undefined) task.differ("first-apply-repeats");
     const origin = !isRemote
       ? { source: task.findFile(src).path }
       : isUrl(task, src)
@@ -136,14 +160,16 @@ const unarchive: ModuleTranslator = {
       owner: attributes.owner,
       group: attributes.group,
     };
+    const needsParent = template(path, "/.");
+    const draft = { kind: "archive", settings, key: src, result: () => ({ dest: path }) };
+    if (creates === undefined) return [{ ...draft, needsParent }];
+    forbid(task, not(isSet(creates)), "The parameter creates may be omitted.");
+    // The two steps of a loop need the same keys, which only positions guarantee.
+    const isOrdered = task.dependsOnItem(creates);
+    const marker = { path: creates, follow: true };
     return [
-      {
-        kind: "archive",
-        settings,
-        key: src,
-        needsParent: template(path, "/."),
-        result: () => ({ dest: path }),
-      },
+      { kind: "stat", suffix: "existing", settings: marker, key: src, needsParent, isOrdered },
+      { ...draft, isOrdered, whenRead: (stat) => equals(index(stat, "exists"), false) },
     ];
   },
 };
@@ -154,7 +180,7 @@ const uri: ModuleTranslator = {
   translate(task): readonly StepDraft[] {
     takeCertificateCheck(task);
     takeDefaults(task, { method: "GET" });
-    task.ignore("return_content", "follow_redirects");
+    restrict(task, "follow_redirects", task.takeString("follow_redirects"), ["none", "no", "False"]);
     task.differ(
       "check-once",
       "Redirects are not followed, and the request is repeated until it succeeds or times out.",
@@ -193,14 +219,20 @@ const git: ModuleTranslator = {
       bare: false,
       track_submodules: false,
       verify_commit: false,
+      single_branch: false,
     });
-    dropParameters(task, "single_branch");
     const url = takeRequired(task, "repo", "name");
-    const acceptsKey = [task.takeBool("accept_hostkey"), task.takeBool("accept_newhostkey")].some((one) =>
-      isPossible(isTrue(one)),
-    );
-    if (acceptsKey && !/^https?:/.test(outline(url)))
-      task.differ("verification-kept", "The server must be listed in a known_hosts file.");
+    const keyOptions = ["accept_hostkey", "accept_newhostkey"];
+    const isHttp = /^https?:/.test(outline(url)) || hasSample(task, url, /^https?:/);
+    // A server for HTTP has no host key.
+    if (isHttp) task.take(...keyOptions);
+    else
+      takeSecurityChecks(
+        task,
+        true,
+        keyOptions,
+        "Add the server's key with a known_host step, and remove the parameter.",
+      );
     const version = task.takeString("version");
     const settings = {
       path: takePath(task, "dest"),

@@ -1,9 +1,10 @@
 /** @module Translates the modules that edit a part of a text file. */
 import { compileGoRegExp, isGoRegExp } from "../../lang/regexp/go-regexp.ts";
 import { type Expr, literal, literalValue, template } from "../expression/expr.ts";
-import { and, conditional, equals, mapValue, not, or, orElse } from "../expression/logic.ts";
+import { and, conditional, equals, mapValue, not, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import {
+  forbid,
   hasSample,
   isEmpty,
   isPossible,
@@ -38,7 +39,6 @@ function editSteps(
 ): readonly StepDraft[] {
   const path = takePath(task, "path", "dest", "destfile", "name");
   takeDefaults(task, { encoding: "utf-8" });
-  task.ignore("follow");
   const attributes = takeFileAttributes(task);
   const varying = [path, ...part].filter((one) => task.dependsOnItem(one)).map((one) => orElse(one, ""));
   const key =
@@ -90,11 +90,13 @@ const lineinfile: ModuleTranslator = {
     if (line && (outline(line).includes("\n") || hasSample(task, line, /\n/)))
       task.manual("The parameter line contains a line break. Use a block step, or one step for each line.");
     const usesFirst = isTrue(task.takeBool("firstmatch"));
-    if (
-      regexp &&
-      literalValue(state) !== "absent" &&
-      (isPossible(usesFirst) || (!backrefs && missesLine(regexp, line)))
-    )
+    const replaces = and(isSet(regexp), not(equals(orElse(state, "present"), "absent")));
+    forbid(
+      task,
+      and(usesFirst, replaces),
+      "With firstmatch, Ansible replaces the first matching line, and a line step replaces the last one. Remove firstmatch if only one line can match.",
+    );
+    if (regexp && isPossible(replaces) && !backrefs && missesLine(regexp, line))
       task.differ("replaced-match");
     const settings = {
       regexp,
@@ -133,9 +135,12 @@ const blockinfile: ModuleTranslator = {
   names: ["blockinfile"],
   becomes: "`block` with Ansible's markers, and `permissions` for `mode`, `owner` and `group`.",
   translate(task) {
-    takeDefaults(task, { marker_begin: "BEGIN", marker_end: "END" });
-    if (isPossible(or(isTrue(task.takeBool("append_newline")), isTrue(task.takeBool("prepend_newline")))))
-      task.differ("text-layout", "No blank lines are added around the block.");
+    takeDefaults(task, {
+      marker_begin: "BEGIN",
+      marker_end: "END",
+      append_newline: false,
+      prepend_newline: false,
+    });
     const { marker, name } = splitMarker(
       task,
       orElse(task.takeString("marker"), "# {mark} ANSIBLE MANAGED BLOCK"),
@@ -180,8 +185,7 @@ const iniFile: ModuleTranslator = {
   names: ["ini_file"],
   becomes: "`ini`, for one option.",
   translate(task) {
-    takeDefaults(task, { exclusive: true });
-    task.ignore("ignore_spaces", "modify_inactive_option");
+    takeDefaults(task, { exclusive: true, follow: true });
     task.differ("text-layout", "Commented-out options are kept, and blank lines and spacing can differ.");
     const [section, key, state] = [
       takeNonEmpty(task, "section"),

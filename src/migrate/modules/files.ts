@@ -7,6 +7,7 @@ import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module
 import {
   branch,
   demand,
+  forbid,
   hasSample,
   isPossible,
   isSet,
@@ -17,11 +18,11 @@ import {
   takeDefaults,
   takeRequired,
 } from "./parameters/choices.ts";
+import { writeToDestination } from "./parameters/destination.ts";
 import {
   type FileAttributes,
   ownershipSettings,
   permissionsStep,
-  resolveDestination,
   standardDirectory,
   symbolicModeStep,
   takeFileAttributes,
@@ -32,6 +33,9 @@ import {
 import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { baseName, editOutline, matches, outline } from "./parameters/strings.ts";
 
+const endsInSlash = (task: ModuleTask, path: Expr): boolean =>
+  outline(path).endsWith("/") || hasSample(task, path, /\/$/);
+
 /** Takes the parameters that `copy` and `template` share, and returns a function that builds the steps for a file. */
 function takeFileWriter(task: ModuleTask, dest: Expr, attributes: FileAttributes) {
   const force = orElse(task.takeBool("force"), true);
@@ -40,7 +44,7 @@ function takeFileWriter(task: ModuleTask, dest: Expr, attributes: FileAttributes
     follow: task.takeBool("follow"),
     ...takeWriteSettings(task),
   };
-  const createsParent = outline(dest).endsWith("/") || hasSample(task, dest, /\/$/);
+  const createsParent = endsInSlash(task, dest);
   return (kind: string, path: Expr, body: Settings): readonly StepDraft[] => {
     const needsParent = createsParent ? undefined : path;
     const draft = { kind, settings: { path, ...body, ...shared }, result: () => ({ dest: path, path }) };
@@ -81,17 +85,27 @@ const copy: ModuleTranslator = {
       return write("file", dest, { content });
     }
     const src = takeRequired(task, "src");
-    const { path: source, isDirectory } = task.findFile(src);
+    const { path: source, isDirectory, hasExecutables } = task.findFile(src);
     const isTree =
       isDirectory !== undefined || outline(src).endsWith("/") || !outline(dest).endsWith("/")
         ? literal(isDirectory ?? outline(src).endsWith("/"))
         : not(hcl("bool")`try(fileexists(${source}), false)`);
     return [
-      ...branch(not(isTree), () => write("file", resolveDestination(task, dest, src), { source })),
+      ...branch(not(isTree), () => {
+        // Ansible creates the directory only if its name ends in a slash.
+        if (endsInSlash(task, dest)) restrict(task, "directory_mode", directoryMode, ["0755"]);
+        return writeToDestination(task, dest, src, (path) => write("file", path, { source }));
+      }),
       ...branch(isTree, () => {
         if (!isForced || attributes.symbolicMode)
           task.manual(
             "A tree step has no equivalent of force or of a relative mode. Write the step by hand.",
+          );
+        takeDefaults(task, { backup: false, follow: false, validate: null });
+        // The digits 4 and 6 allow reading, but not executing.
+        if (hasExecutables && hasSample(task, attributes.mode, /[46]\d{0,2}$/))
+          task.manual(
+            "A tree step keeps executable files executable, whereas mode does not. Remove their execute bits, or write the step by hand.",
           );
         task.differ("copied-directory");
         const parent = editOutline(dest, (text) => text.replace(/(?<=.)\/+$/, ""));
@@ -110,12 +124,17 @@ function copyOnHost(task: ModuleTask, dest: Expr, attributes: FileAttributes): r
   if (outline(src).endsWith("/"))
     task.manual("Directories on the host are not copied. Write a command step.");
   takeDefaults(task, { backup: false });
-  const path = resolveDestination(task, dest, src);
-  const unless = conditional(
-    orElse(task.takeBool("force"), true),
-    sh`cmp -s ${src} ${path}`,
-    sh`test -e ${path}`,
-  );
+  const force = orElse(task.takeBool("force"), true);
+  return writeToDestination(task, dest, src, (path) => copyFileOnHost(src, path, force, attributes));
+}
+
+function copyFileOnHost(
+  src: Expr,
+  path: Expr,
+  force: Expr,
+  attributes: FileAttributes,
+): readonly StepDraft[] {
+  const unless = conditional(force, sh`cmp -s ${src} ${path}`, sh`test -e ${path}`);
   // Like Ansible, replace the file instead of writing into it, which also works for a running program.
   const run = sh`t=$(mktemp ${template(path, ".XXXXXX")}) && cat ${src} >"$t" && if [ -f ${path} ]; then chown --reference=${path} "$t" && chmod --reference=${path} "$t"; else chmod ${attributes.mode ?? "0644"} "$t"; fi && mv -T "$t" ${path}`;
   return [conditionalCommand(run, unless, path), ...permissionsStep(path, attributes)];
@@ -127,16 +146,14 @@ const templateModule: ModuleTranslator = {
   translate(task) {
     const src = takeRequired(task, "src");
     const dest = takePath(task, "dest");
-    const path = resolveDestination(task, dest, src);
     takeDefaults(task, { output_encoding: "utf-8" });
     const whitespace = {
       trim_blocks: task.takeBool("trim_blocks"),
       lstrip_blocks: task.takeBool("lstrip_blocks"),
     };
-    return takeFileWriter(task, dest, takeFileAttributes(task))("template", path, {
-      ...task.findTemplate(src),
-      ...whitespace,
-    });
+    const write = takeFileWriter(task, dest, takeFileAttributes(task));
+    const body = { ...task.findTemplate(src), ...whitespace };
+    return writeToDestination(task, dest, src, (path) => write("template", path, body));
   },
 };
 
@@ -159,7 +176,12 @@ const fileStates: Readonly<Record<string, (file: FileTask) => readonly StepDraft
       task.manual(
         "A directory step cannot apply a relative mode recursively. Write an octal mode, or a command step.",
       );
-    if (isRecursive && attributes.mode) task.differ("recursive-mode");
+    if (isRecursive && attributes.mode && !setsOnlyDirectoryBits(task, attributes.mode))
+      forbid(
+        task,
+        and(isTrue(recurse), isSet(attributes.mode)),
+        "With recurse, mode makes every file executable, which a directory step does not. A mode such as u=rwX,g=rX,o=rX has a translation.",
+      );
     if (mayCreateSpecialParents(task, path, attributes)) task.differ("parent-directories");
     const ownership = ownershipSettings(attributes);
     // Ansible ignores recurse without attributes, whereas the step rejects it.
@@ -208,6 +230,13 @@ const fileStates: Readonly<Record<string, (file: FileTask) => readonly StepDraft
   },
 };
 
+/** Checks whether a recursive mode leaves the execute, setuid and setgid bits to directories, as a `directory` step does. */
+function setsOnlyDirectoryBits(task: ModuleTask, mode: Expr): boolean {
+  if (hasSample(task, task.take("mode"), /^[^xs]*X[^xs]*$/)) return true;
+  const samples = listSamples(task, mode);
+  return samples.length > 0 && samples.every((one) => /^0?[0246]{3}$/.test(String(one)));
+}
+
 const shellIfPlain = (attributes: FileAttributes, command: Expr): Expr | undefined =>
   Object.values(attributes).some(Boolean) ? undefined : command;
 
@@ -221,7 +250,8 @@ function linkSteps(
   const isOwnedByRoot = [attributes.owner, attributes.group].every(
     (one) => !one || literalValue(one) === "root",
   );
-  if (kind === undefined && isPossible(not(follow)) && !isOwnedByRoot) task.differ("link-owner");
+  if (kind === undefined && !isOwnedByRoot)
+    forbid(task, not(follow), "A link step cannot set the owner or group of the link itself.");
   // Ansible applies the attributes to the target of the link.
   const targetSteps = () => permissionsStep(path, attributes, { ignore_missing: true });
   return [
@@ -308,8 +338,7 @@ const assemble: ModuleTranslator = {
   names: ["assemble"],
   becomes: "`fragments`, for parts on the host.",
   translate(task) {
-    takeDefaults(task, { remote_src: true });
-    task.ignore("ignore_hidden");
+    takeDefaults(task, { remote_src: true, ignore_hidden: true });
     task.differ("assembled-parts");
     const [path, attributes, delimiter] = [
       takePath(task, "dest"),

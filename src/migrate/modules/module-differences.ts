@@ -10,23 +10,18 @@ export const moduleDifferences = {
   "connection-check":
     "The task needs no step, because every plan connects to the host, and a reboot step waits for it.",
   "copied-directory":
-    "Files that are executable in the source stay executable, and a file that you delete from the source is removed from the host.",
-  "download-once":
-    "The file is downloaded again only if its URL, its checksum or the file on the host changes.",
+    "Without mode, files that are executable in the source stay executable, and a file that you delete from the source is removed from the host.",
   "extracted-files":
-    "Extracted files do not get the owners from the archive, or setuid bits, and only their owner can write to them. A manifest replaces creates.",
+    "Extracted files do not get the owners from the archive, or setuid bits, and only their owner can write to them.",
   "first-apply-repeats": "Conn3x has no record of Ansible's work, so the first apply repeats it once.",
-  "forced-removal":
-    "An account is not removed while it has running processes, and an existing SSH key is not overwritten.",
   "ignored-parameter":
-    "A parameter has no equivalent and was left out. It does not affect the resulting state of the host.",
+    "A parameter such as a delay or a timeout was left out. It does not affect the resulting state of the host.",
   "key-file-group":
     "A new authorized keys file and its directory do not get the primary group of the user. Their modes give the group no access.",
   "key-format":
     "The key is stored as a binary .gpg file if its URL ends in .gpg, and otherwise as an armored .asc file. Correct the extension if apt rejects the key.",
   "line-ending-match":
     "A pattern from a variable ends in \\s or \\n. Ansible also matches it against the line ending, and Conn3x does not.",
-  "link-owner": "The link itself belongs to the user that creates it.",
   "manual-selection": "The alternative is selected manually even if automatic mode already points to it.",
   "missing-object":
     "The read does not fail if the file or key is missing. A step that uses the missing value fails instead.",
@@ -45,20 +40,15 @@ export const moduleDifferences = {
   "reboot-once": "The host reboots in the first apply that reaches the step, and not in every run.",
   "relabelled-files":
     "Existing files are relabelled when the rule changes, whereas Ansible only stores the rule.",
-  "recursive-mode": "Files in the directory do not become executable, and do not get setuid or setgid bits.",
   "reload-stopped": "A reload leaves a stopped service stopped, whereas Ansible starts it.",
   "replaced-match":
     "If several lines match, the last one is replaced, or all of them if the pattern does not match the new line. Ansible replaces one line in each run.",
-  "repository-selection":
-    "The packages come from the repositories that are enabled on the host, with the host's exclusions and signature checks.",
-  "selinux-context": "The SELinux context is not set. On hosts with SELinux, add a selinux step.",
   "socket-login":
     "On MariaDB, the system user of the same name can still log in through the socket without the password, whereas Ansible turns that off. To do so, put the password in ~/.my.cnf, and run ALTER USER … IDENTIFIED BY … once.",
   "source-file":
     "The step manages the source in one file. Ansible also finds it in other files, and deletes a file that becomes empty.",
   "text-layout": "The setting is the same, but the text of the file can differ.",
   "touch-once": "The file is created if it is missing, but its times are not updated in every run.",
-  "verification-kept": "The task turns off a security check that Conn3x keeps.",
   "zone-link":
     "A new /etc/localtime is a link with an absolute target. Ansible leaves a relative link, or a copy on a host without systemd. The time zone is the same.",
 } as const;

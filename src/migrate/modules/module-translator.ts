@@ -18,8 +18,8 @@ export interface ModuleTranslator {
 }
 
 /**
- * One task, as a module translator sees it. A parameter that the translator does not take makes the task manual.
- * Methods that accept several names treat them as aliases.
+ * One task, as a module translator sees it. A parameter that the translator does not take makes the task manual,
+ * unless `ignorable-parameters.ts` lists it. Methods that accept several names treat them as aliases.
  */
 export interface ModuleTask {
   /** The name of the module without its collection. */
@@ -37,6 +37,8 @@ export interface ModuleTask {
   findUser(): Expr;
   /** Checks whether earlier steps create a directory at each value of a path. */
   isCreatedDirectory(path: Expr): boolean;
+  /** Checks whether an earlier step of the same circuit or module deletes a path. */
+  isRemovedPath(path: Expr): boolean;
   /** Replaces a leading `~` or `~USER` with the home directory that a step reads. Any other path is returned as it is. */
   expandHome(path: Expr): Expr;
   /** The names of the parameters that have not been taken yet. */
@@ -51,8 +53,6 @@ export interface ModuleTask {
   takeString(...names: readonly string[]): Expr | undefined;
   takeBool(...names: readonly string[]): Expr | undefined;
   takeList(...names: readonly string[]): Expr | undefined;
-  /** Takes parameters that have no effect in Conn3x, without translating their values. */
-  ignore(...names: readonly string[]): void;
   /** Returns the value of an expression if it depends on no input variable, host or loop item. */
   evaluate(expr: Expr | undefined): Plain | undefined;
   /**
@@ -73,7 +73,11 @@ export interface ModuleTask {
    * Finds a file or directory on the controller as Ansible does, and copies it to the output. `isDirectory` is undefined
    * if the name is computed.
    */
-  findFile(name: Expr): { readonly path: Expr; readonly isDirectory: boolean | undefined };
+  findFile(name: Expr): {
+    readonly path: Expr;
+    readonly isDirectory: boolean | undefined;
+    readonly hasExecutables: boolean;
+  };
   /** Finds and copies a template, and returns the settings of a `template` step that render it, such as `source` and `vars`. */
   findTemplate(name: Expr): Settings;
   /** Records a named difference. `detail` is a sentence about this task. */
@@ -95,6 +99,8 @@ export interface StepDraft {
   readonly when?: Expr | undefined;
   /** Like `when`, given a reference to the preceding step, which is a read with the same `when` and `key`. */
   readonly whenRead?: (read: Expr) => Expr;
+  /** The suffix of an earlier read of the task, which `whenRead` receives instead of the preceding step. */
+  readonly readSuffix?: string;
   /** A string that identifies the object among the items of a loop. The default is the `path` or `name` setting. */
   readonly key?: Expr | undefined;
   /** Whether the order of a loop's items affects the result, as for lines that are appended to a file. */
@@ -111,7 +117,7 @@ export interface StepDraft {
    * Returns the attributes of the registered result, given a reference to the step. Nest them with `object`. The caller
    * adds `changed`, `failed` and `skipped`, and the output of commands. Using any other attribute makes a task manual.
    */
-  readonly result?: (step: Expr) => Readonly<Record<string, Expr>>;
+  readonly result?: ((step: Expr) => Readonly<Record<string, Expr>>) | undefined;
   /** Like `result`, for the variables that the module sets, such as `getent_passwd`. */
   readonly facts?: (step: Expr) => Readonly<Record<string, Expr>>;
 }

@@ -1,14 +1,15 @@
 /** @module Translates the modules that install packages. */
 import { call, type Expr, hcl, list, literal, literalValue, template } from "../expression/expr.ts";
-import { and, conditional, equals, firstValid, not, or, orElse } from "../expression/logic.ts";
+import { and, conditional, equals, firstValid, mapValue, not, or, orElse } from "../expression/logic.ts";
 import { asList } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import {
   branch,
-  dropParameters,
+  forbid,
   hasSample,
   isOneOf,
   isPossible,
+  isSet,
   isTrue,
   listSamples,
   onlyIf,
@@ -17,6 +18,7 @@ import {
   takeNonEmpty,
   takePresence,
   takeRequired,
+  takeSecurityChecks,
   takeState,
   translateValue,
 } from "./parameters/choices.ts";
@@ -44,14 +46,16 @@ function takePackageState(task: ModuleTask): Expr {
   return literalValue(purged) === "present" ? literal(null) : purged;
 }
 
+const hasVersion = (task: ModuleTask, names: Expr): boolean =>
+  /"[^"]*=[^"]*"/.test(names.source) || hasSample(task, names, /=/);
+
 /** Returns the `package` steps for a name, a list of names or a loop over them. A pinned version needs its own step. */
 function packageSteps(task: ModuleTask, given: Expr, settings: Settings): readonly StepDraft[] {
   const step = (selection: Settings): StepDraft => ({
     kind: "package",
     settings: { ...selection, ...settings },
   });
-  const isPinned =
-    (given.source.includes("=") && /"[^"]*=[^"]*"/.test(given.source)) || hasSample(task, given, /=/);
+  const isPinned = hasVersion(task, given);
   const isShared = !Object.values(settings).some(
     (one) => typeof one === "object" && one && task.dependsOnItem(one),
   );
@@ -101,36 +105,55 @@ function splitVersion(spec: Expr): Settings {
   };
 }
 
-/** Takes the parameters that only dnf and its relatives have. */
-function takeRepositorySelection(task: ModuleTask): void {
-  const given = ["enablerepo", "disablerepo", "exclude", "disable_gpg_check"].filter((name) =>
-    task.has(name),
+/** The values of `use` that stand for the host's own package manager. */
+const systemManagers = ["auto", "apt", "dnf", "dnf5", "yum", "zypper", "apk", "pacman"];
+
+/** Takes a list that the translation supports only if it is empty. */
+function takeEmptyList(task: ModuleTask, name: string): void {
+  const given = task.takeList(name);
+  const isUsed =
+    given &&
+    orElse(
+      mapValue(given, (all) => not(equals(joinList("", all), ""))),
+      false,
+    );
+  if (isUsed) forbid(task, isUsed, `The translation of ${task.module} does not support ${name}.`);
+}
+
+/**
+ * Takes `policy_rc_d`, and returns `start_services`. Unlike Ansible's policy, that setting lets a package stop or
+ * restart a running service, so it suits only the installation of a missing package.
+ */
+function takeServicePolicy(task: ModuleTask, onlyInstalls: Expr): Expr | undefined {
+  const policy = task.takeString("policy_rc_d");
+  restrict(task, "policy_rc_d", policy, ["101"]);
+  forbid(
+    task,
+    and(isSet(policy), not(onlyInstalls)),
+    "The parameter policy_rc_d has a translation only for installing packages by name, without versions.",
   );
-  task.ignore(...given);
-  if (given.length > 0)
-    task.differ("repository-selection", `The translation leaves out ${given.join(", ")}.`);
+  return policy && onlyIf(isSet(policy), false);
 }
 
 const packageModule: ModuleTranslator = {
   names: ["package", "apt", "dnf", "dnf5", "yum", "zypper", "apk", "pacman"],
   becomes:
-    "`package` or `package_upgrade`. A loop becomes one list of names. `deb`, `autoremove` and `autoclean` become a `command`.",
+    "`package` or `package_upgrade`. A loop becomes one list of names. `deb`, `autoremove` and `autoclean` become a `command`. `policy_rc_d: 101` becomes `start_services = false`.",
   translate(task) {
-    task.ignore("use", "use_backend", "force_apt_get", "allow_downgrade", "auto_install_module_deps");
-    if (task.take("policy_rc_d"))
-      task.differ(
-        "ignored-parameter",
-        "The translation leaves out policy_rc_d, so the installation may start services. To prevent that, set start_services = false.",
-      );
-    dropParameters(task, "update_cache_retries", "update_cache_retry_max_delay");
+    restrict(task, "use", task.takeString("use"), systemManagers);
     takeDefaults(task, {
       dpkg_options: "force-confdef,force-confold",
       only_upgrade: false,
       allow_unauthenticated: false,
     });
-    if (isPossible(isTrue(task.takeBool("force"))))
-      task.differ("verification-kept", "Unauthenticated packages are refused.");
-    takeRepositorySelection(task);
+    takeSecurityChecks(
+      task,
+      true,
+      ["force", "disable_gpg_check"],
+      "Add the repository's key, and remove the parameter.",
+    );
+    takeEmptyList(task, "enablerepo");
+    takeEmptyList(task, "disablerepo");
     const name = task.take("name", "package", "pkg");
     const state = takePackageState(task);
     const updatesLists = or(
@@ -147,14 +170,22 @@ const packageModule: ModuleTranslator = {
         ? ["absent", "purged"]
         : ["absent"],
     );
+    const isPinned = name !== undefined && hasVersion(task, name);
+    // A step always installs the version that it names.
+    const allowsDowngrade = task.takeBool("allow_downgrade");
+    if (isPinned) restrict(task, "allow_downgrade", allowsDowngrade, [true]);
+    const doesMore = isPinned || task.has("deb", "upgrade", "autoremove");
+    const onlyInstalls = and(literal(!doesMore), equals(orElse(state, "present"), "present"));
     const settings = {
       state,
+      start_services: takeServicePolicy(task, onlyInstalls),
       install_recommends: task.takeBool("install_recommends", "install-recommends"),
       default_release: takeNonEmpty(task, "default_release", "default-release"),
       allow_removal: onlyIf(removesDependents, list(["*"])),
       ...timing,
     };
     const upgradesAll = literalValue(name) === "*" && literalValue(state) === "latest";
+    if (!upgradesAll) takeEmptyList(task, "exclude");
     const steps = [
       ...upgradeSteps(task, upgradesAll, timing),
       ...(name === undefined || upgradesAll ? [] : packageSteps(task, name, settings)),
@@ -175,12 +206,18 @@ function upgradeSteps(task: ModuleTask, upgradesAll: boolean, timing: Settings):
   const security = task.takeBool("security");
   if (!upgradesAll) restrict(task, "security", security, [false]);
   return branch(not(isOneOf(upgrade, ["no", "False"])), () => {
+    takeDefaults(task, { default_release: null, "default-release": null });
     const allowed = onlyIf(isOneOf(upgrade, ["dist", "full"]), list(["*"]));
     return [
       {
         kind: "package_upgrade",
         suffix: task.has("name") ? "upgrade" : undefined,
-        settings: { security_only: security, allow_removal: allowed, ...timing },
+        settings: {
+          security_only: security,
+          exclude: upgradesAll ? task.takeList("exclude") : undefined,
+          allow_removal: allowed,
+          ...timing,
+        },
       },
     ];
   });
@@ -193,12 +230,17 @@ function debSteps(task: ModuleTask, state: Expr): readonly StepDraft[] {
   const path = isUrl ? template("/var/cache/apt/", baseName(deb)) : deb;
   if (isUrl)
     task.differ("first-apply-repeats", "The package file is downloaded to /var/cache/apt and kept there.");
+  const recommends = task.takeBool("install_recommends", "install-recommends");
+  const options = template(
+    textIfSet(recommends, (one) => conditional(one, " --install-recommends", " --no-install-recommends")),
+    conditional(isTrue(task.takeBool("allow_downgrade")), " --allow-downgrades", ""),
+  );
   const installed = sh`[ "$(dpkg-query -W -f '${"${db:Status-Status} ${Version}"}' "$(dpkg-deb -f ${path} Package)")" = "installed $(dpkg-deb -f ${path} Version)" ]`;
   return [
     ...(isUrl
       ? [{ kind: "download", suffix: "download", isAuxiliary: true, settings: { path, url: deb } }]
       : []),
-    conditionalCommand(sh`${aptGet} install ${path}`, installed, deb),
+    conditionalCommand(sh`${aptGet}${{ raw: options }} install ${path}`, installed, deb),
   ];
 }
 
@@ -288,6 +330,8 @@ const pip: ModuleTranslator = {
       takeDefaults(task, { state: "present" });
       const command = task.takeString("virtualenv_command");
       const interpreter = command && matchParts(command, /^(\S+) -m venv$/)?.[0];
+      if (!interpreter && hasSample(task, command, /\s(?!-m venv$|venv$)/))
+        task.manual("The parameter virtualenv_command has options. Write a python_environment step.");
       task.differ("first-apply-repeats", "The environment is created with the venv module.");
       const settings = {
         path: takePath(task, "virtualenv"),

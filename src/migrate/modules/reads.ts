@@ -11,7 +11,7 @@ import {
 } from "../expression/expr.ts";
 import { conditional, equals, not, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator } from "./module-translator.ts";
-import { isPossible, takeDefaults, takeRequired } from "./parameters/choices.ts";
+import { hasSample, isPossible, takeDefaults, takeRequired } from "./parameters/choices.ts";
 import { takePath } from "./parameters/file-attributes.ts";
 
 const attribute = (step: Expr, name: string, type: StaticType): Expr => ({ ...index(step, name), type });
@@ -24,7 +24,6 @@ const stat: ModuleTranslator = {
   becomes:
     "`stat`. The result has the type, mode, owner, size, time and link target. `checksum` requires `checksum_algorithm: sha256`.",
   translate(task) {
-    task.ignore("get_mime", "mime", "get_attributes", "attr", "attributes", "get_checksum", "get_md5");
     const path = takePath(task, "path", "dest", "name");
     const hasChecksum =
       literalValue(task.takeString("checksum_algorithm", "checksum")) === "sha256" &&
@@ -143,7 +142,9 @@ const factQuery = (
   names: [name],
   becomes: `\`query\`. ${limits}`,
   translate(task) {
-    task.ignore("manager", "strategy");
+    takeDefaults(task, { strategy: "first" });
+    if (hasSample(task, task.takeList("manager"), /^(?!(?:auto|apt|rpm|dnf5?|yum|zypper)$)/))
+      task.manual("Only the packages of dpkg and rpm are listed. Write a query step.");
     task.differ("partial-facts", limits);
     const facts = (step: Expr) => ({ [fact]: parse(index(step, "stdout")) });
     return [

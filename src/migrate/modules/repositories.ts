@@ -5,7 +5,6 @@ import { takeCertificateCheck } from "./downloads.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import {
   branch,
-  dropParameters,
   hasSample,
   isPossible,
   takeDefaults,
@@ -30,7 +29,8 @@ function suggestFileName(repo: Expr): Expr {
 }
 
 function ppaStep(task: ModuleTask, repo: Expr): StepDraft {
-  task.ignore("filename", "mode");
+  takeCertificateCheck(task);
+  takeDefaults(task, { codename: null });
   task.differ("ppa-tool");
   const archive = matchParts(repo, /^ppa:(.*)$/)?.[0] ?? call("string", "trimprefix", repo, "ppa:");
   const pattern = template("^[^#]*//ppa.launchpad(content)?.net/", archive, "(/ppa)?/ubuntu");
@@ -45,9 +45,9 @@ const aptRepository: ModuleTranslator = {
   becomes: "`line` in the same file in `/etc/apt/sources.list.d`. A `ppa:` source becomes a `command`.",
   translate(task) {
     const repo = mapValue(takeRequired(task, "repo"), (one) => editOutline(one, (text) => text.trim()));
-    task.ignore("update_cache", "update-cache", "validate_certs", "install_python_apt", "codename");
-    dropParameters(task, "update_cache_retries", "update_cache_retry_max_delay");
     if (outline(repo).startsWith("ppa:") || hasSample(task, repo, /^ppa:/)) return [ppaStep(task, repo)];
+    // Ansible uses these parameters only to look up a PPA.
+    task.take("codename", "validate_certs");
     task.differ("source-file");
     const path = template(
       "/etc/apt/sources.list.d/",
@@ -70,7 +70,7 @@ const aptKey: ModuleTranslator = {
   becomes:
     "A `command` that runs `apt-key`, as Ansible does. Debian 13 no longer has that program, so prefer a `repository` step.",
   translate(task) {
-    takeCertificateCheck(task);
+    takeCertificateCheck(task, task.has("url"));
     const given = task.takeString("id");
     const id = given && replaceAll(given, /^0x| /, "");
     const [url, file, data, server] = ["url", "file", "data", "keyserver"].map((name) =>
@@ -189,7 +189,6 @@ const deb822Repository: ModuleTranslator = {
   names: ["deb822_repository"],
   becomes: "`file` with the same content, and `download` if `signed_by` is a URL.",
   translate(task) {
-    task.ignore("install_python_debian");
     const slug = replaceAll(takeRequired(task, "name"), / /, "-");
     const fields = takeFields(task, deb822Fields, ["yes", "no"]);
     fields.set("types", orElse(fields.get("types"), "deb"));
@@ -205,7 +204,8 @@ const deb822Repository: ModuleTranslator = {
       task.differ("key-format");
     }
     const path = template("/etc/apt/sources.list.d/", slug, ".sources");
-    const mode = orElse(takeFileAttributes(task).mode, "0644");
+    const attributes = takeFileAttributes(task);
+    const mode = orElse(attributes.mode ?? attributes.symbolicMode, "0644");
     const steps = repositoryFileSteps(task, path, () => ({
       kind: "file",
       settings: { path, content: formatFields(fields, formatDeb822Field), mode },

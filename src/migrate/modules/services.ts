@@ -4,12 +4,12 @@ import { and, conditional, equals, not, or, orElse } from "../expression/logic.t
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import {
   branch,
-  dropParameters,
   isOneOf,
   isPossible,
   isSet,
   isTrue,
   listSamples,
+  restrict,
   takeDefaults,
   takeRequired,
   takeState,
@@ -90,9 +90,7 @@ const service: ModuleTranslator = {
   becomes:
     "`service`. Conn3x reloads systemd when necessary, so `daemon_reload` needs a `command` only if it stands alone. Unlike in Ansible, a start fails if the service does not run afterwards, for example because a condition of its unit is not met.",
   translate(task) {
-    takeDefaults(task, { scope: "system", arguments: "", runlevel: "default", force: false });
-    task.ignore("use");
-    dropParameters(task, "sleep", "pattern", "no_block");
+    takeDefaults(task, { scope: "system", arguments: "", runlevel: "default", force: false, pattern: null });
     const name = task.takeString("name", "service", "unit");
     const steps = name ? serviceSteps(task, name) : [];
     const daemonSteps = (verb: string, isNeeded: boolean) =>
@@ -111,7 +109,6 @@ const apache2Module: ModuleTranslator = {
   names: ["apache2_module"],
   becomes: "A `command` that runs `a2enmod` or `a2dismod` if necessary.",
   translate(task) {
-    task.ignore("identifier", "warn_mpm_absent", "ignore_configcheck");
     const [name, isPresent] = [takeRequired(task, "name"), equals(takeState(task), "present")];
     const force = { raw: conditional(isTrue(task.takeBool("force")), " -f", "") };
     const run = sh`${{ raw: conditional(isPresent, "a2enmod", template("a2dismod", force.raw)) }} ${name}`;
@@ -124,7 +121,6 @@ const waitFor: ModuleTranslator = {
   names: ["wait_for"],
   becomes: "`wait_for`, for a port or a path.",
   translate(task) {
-    dropParameters(task, "delay", "connect_timeout", "msg");
     task.differ("check-once");
     const [port, path, host] = [task.take("port"), task.takeString("path"), task.takeString("host")];
     const pattern = takeRegExp(task, "file", "search_regex");
@@ -158,15 +154,8 @@ const reboot: ModuleTranslator = {
   names: ["reboot"],
   becomes: "`reboot`",
   translate(task) {
-    dropParameters(
-      task,
-      "msg",
-      "pre_reboot_delay",
-      "post_reboot_delay",
-      "connect_timeout",
-      "test_command",
-      "search_paths",
-    );
+    // These commands succeed as soon as a login does.
+    restrict(task, "test_command", task.takeString("test_command"), ["whoami", "uptime"]);
     if (!task.inProcedure && !task.isHandler) task.differ("reboot-once");
     return [{ kind: "reboot", settings: { timeout: task.take("reboot_timeout") } }];
   },
@@ -176,7 +165,7 @@ const connectionCheck: ModuleTranslator = {
   names: ["ping", "wait_for_connection"],
   becomes: "No step.",
   translate(task) {
-    task.ignore(...task.remaining());
+    takeDefaults(task, { data: "pong" });
     task.differ("connection-check");
     return [];
   },

@@ -5,7 +5,6 @@ import { asList } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, Settings } from "./module-translator.ts";
 import {
   branch,
-  dropParameters,
   hasSample,
   isSet,
   isTrue,
@@ -29,7 +28,6 @@ const renaming = (name: string, kind: string, take: (task: ModuleTask) => Settin
 
 const renamed = [
   renaming("hostname", "hostname", (task) => {
-    task.ignore("use");
     return { name: takeRequired(task, "name") };
   }),
   renaming("timezone", "timezone", (task) => {
@@ -213,8 +211,7 @@ const mount: ModuleTranslator = {
   names: ["mount"],
   becomes: "`mount` for `state: mounted`, and `line` in `/etc/fstab` for `present` and `absent_from_fstab`.",
   translate(task) {
-    takeDefaults(task, { boot: true, fstab: "/etc/fstab", dump: "0" });
-    dropParameters(task, "backup");
+    takeDefaults(task, { boot: true, fstab: "/etc/fstab", dump: "0", backup: false });
     const state = takeRequired(task, "state");
     restrict(task, "state", state, ["mounted", "present", "absent_from_fstab"]);
     const path = takePath(task, "path", "name");

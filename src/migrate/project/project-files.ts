@@ -73,14 +73,29 @@ export class ProjectFiles {
 
   /** Returns the files below a directory in sorted order. It does not enter directories through symbolic links. */
   list(directory: string): readonly string[] {
+    return this.#listEntries(directory, false);
+  }
+
+  /** Returns the paths that a copy of a file or directory consists of, which are its files and its empty directories. */
+  listCopied(path: string): readonly string[] {
+    return this.typeOf(path) === "directory" ? this.#listEntries(path, true) : [path];
+  }
+
+  #listEntries(directory: string, includesEmpty: boolean): readonly string[] {
     if (this.typeOf(directory) !== "directory") return [];
-    return readdirSync(directory, { withFileTypes: true })
+    const entries = readdirSync(directory, { withFileTypes: true })
       .filter(({ name }) => name !== ".git")
       .sort((a, b) => (a.name < b.name ? -1 : 1))
       .flatMap((entry) => {
         const path = join(directory, entry.name);
-        return entry.isDirectory() ? this.list(path) : this.typeOf(path) === "file" ? [path] : [];
+        if (entry.isDirectory()) return this.#listEntries(path, includesEmpty);
+        return this.typeOf(path) === "file" ? [path] : [];
       });
+    return includesEmpty && entries.length === 0 ? [directory] : entries;
+  }
+
+  isExecutable(path: string): boolean {
+    return this.typeOf(path) === "file" && (statSync(path).mode & 0o111) !== 0;
   }
 
   read(path: string): Buffer {
@@ -133,6 +148,7 @@ export class ProjectFiles {
   }
 
   isEncrypted(path: string): boolean {
+    if (this.typeOf(path) === "directory") return false;
     return this.read(path).subarray(0, 15).toString() === "$ANSIBLE_VAULT;";
   }
 

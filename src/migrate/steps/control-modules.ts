@@ -22,7 +22,6 @@ function takeMessage(task: TaskContext, ...names: readonly string[]): Expr | und
 }
 
 function skipSetup(task: TaskContext): readonly StepDraft[] {
-  task.ignore("gather_subset", "gather_timeout", "filter", "parallel");
   if (task.frame.body.unit.members.length > 0) task.differ("facts-not-refreshed");
   return [];
 }
@@ -34,7 +33,6 @@ export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly
   [
     "assert",
     (task) => {
-      task.ignore("quiet", "success_msg");
       const that = task.takeNode("that") ?? task.manual("The assertion has no condition.");
       const condition = convertConditions(task.scope, that);
       const expected = listItems(that).map((one) => String(getScalar(one)).trim().replace(/\s+/g, " "));
@@ -55,7 +53,6 @@ export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly
     "debug",
     (task) => {
       const text = getScalar(task.takeNode("msg", "var"));
-      task.ignore("verbosity");
       task.differ("message-omitted");
       task.frame.body.unit.pendingComments.push(
         ` Ansible printed: ${String(text ?? "a list")
@@ -70,7 +67,6 @@ export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly
     (task) => {
       const [seconds, minutes] = [task.take("seconds"), task.take("minutes")];
       if (!seconds && !minutes) task.manual("The task waits for input. Split the play into two procedures.");
-      task.ignore("prompt", "echo");
       return [
         {
           kind: "command",

@@ -84,6 +84,12 @@ export class TaskContext implements ModuleTask {
     );
   }
 
+  isRemovedPath(path: Expr): boolean {
+    return this.frame.body.unit.members.some(
+      ({ kind, settings }) => kind === "absent" && settings.get("path")?.source === path.source,
+    );
+  }
+
   expandHome(path: Expr): Expr {
     const { frame } = this;
     const isDelegated = findKeyword(frame, "delegate_to") ?? findKeyword(frame, "connection");
@@ -130,7 +136,7 @@ export class TaskContext implements ModuleTask {
   }
 
   takeNode(...names: readonly string[]): YamlNode | undefined {
-    this.ignore(...names);
+    for (const name of names) this.#taken.add(name);
     return names.map((name) => this.task.parameters.get(name)).find((node) => node !== undefined);
   }
 
@@ -165,10 +171,6 @@ export class TaskContext implements ModuleTask {
   takeList(...names: readonly string[]): Expr | undefined {
     const value = this.take(...names);
     return value && asList(value);
-  }
-
-  ignore(...names: readonly string[]): void {
-    for (const name of names) this.#taken.add(name);
   }
 
   evaluate(expr: Expr | undefined): Plain | undefined {

@@ -92,7 +92,7 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
     if (original === undefined) return [];
     if (!`${join(location, one)}/`.match(/^(files|templates|roles|project)\//))
       abandon(`The computed name ${one} leads out of the directory ${folder}.`);
-    const contents = files.typeOf(original) === "directory" ? files.list(original) : [original];
+    const contents = files.listCopied(original);
     if (contents.some((path) => files.isEncrypted(path)))
       abandon(`${one} is encrypted with Ansible Vault. Read it with provider::conn3x::ansible_vault.`);
     for (const path of contents)
@@ -120,9 +120,11 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
 export function findFile({ frame }: Scope, name: Expr, guard: Expr): ReturnType<ModuleTask["findFile"]> {
   const { path, originals } = copySources(frame, "files", name, guard);
   const isKnown = evaluateConstant(frame, name) !== undefined;
+  const { files } = frame.run.project;
   return {
     path,
-    isDirectory: isKnown ? frame.run.project.files.typeOf(originals[0]!) === "directory" : undefined,
+    isDirectory: isKnown ? files.typeOf(originals[0]!) === "directory" : undefined,
+    hasExecutables: originals.flatMap((one) => files.list(one)).some((one) => files.isExecutable(one)),
   };
 }
 

@@ -5,6 +5,7 @@ import { and, conjuncts, not, or } from "../expression/logic.ts";
 import { dependsOnChange, dependsOnItem, readChanges, replaceItem } from "../expression/placeholders.ts";
 import { type Assignment, type Frame, findKeyword, getOwner } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
+import { dropRemainingParameters, listUntranslated } from "../modules/ignorable-parameters.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
 import { moduleTranslators } from "../modules/module-translators.ts";
 import { restrict } from "../modules/parameters/choices.ts";
@@ -62,12 +63,10 @@ function draftTask(frame: Frame, task: Task): DraftedTask {
     applyKeywords(context, draft.when ? { ...draft, when: foldCondition(frame, draft.when) } : draft),
   );
   // Roles pass on many optional parameters that a project never sets.
-  for (const name of context.remaining())
+  for (const name of listUntranslated(context))
     if (/\(omit\b[^()]*\)\s*\}\}$/.test(String(getScalar(task.parameters.get(name)))))
       restrict(context, name, context.take(name), []);
-  const remaining = context.remaining().map((name) => (name === "_raw_params" ? "in free form" : name));
-  if (remaining.length > 0)
-    abandon(`The parameter ${remaining.join(", ")} of ${task.module} has no translation.`);
+  dropRemainingParameters(context);
   for (const variable of drafts.some(({ kind }) => kind !== "assert") ? listOverriddenVariables(frame) : [])
     context.differ("login-precedence", `It is ${variable}.`);
   // A task such as debug can exist only to notify handlers.
@@ -254,7 +253,10 @@ function placeDrafts(drafted: readonly DraftedTask[], names: Set<string>): reado
   for (const { context, drafts, suffix } of drafted)
     for (const draft of drafts.filter(({ when }) => literalValue(when) !== false)) {
       const name = claimName(names, nameStep(context, draft, suffix, names));
-      const read = draft.whenRead?.(referToInstance(placed.at(-1)!.member));
+      const source = placed.findLast(
+        (one) => draft.readSuffix === undefined || one.draft.suffix === draft.readSuffix,
+      );
+      const read = draft.whenRead?.(referToInstance(source!.member));
       placed.push(placeDraft(context, read ? { ...draft, when: and(draft.when, read) } : draft, name));
     }
   return placed;

@@ -97,7 +97,7 @@ export const toOutputPath = (frame: Frame, path: string, suffix = ""): Expr =>
 /** Copies a file or a directory to the output, and returns its path there. */
 export function copyToOutput(frame: Frame, path: string, isEncryptedAllowed = false): Expr {
   const { files } = frame.run.project;
-  const contents = files.typeOf(path) === "directory" ? files.list(path) : [path];
+  const contents = files.listCopied(path);
   const encrypted = isEncryptedAllowed ? undefined : contents.find((one) => files.isEncrypted(one));
   if (encrypted)
     abandon(

@@ -36,7 +36,7 @@ export class OutputDirectory {
   /**
    * Replaces the contents of the staging directory.
    *
-   * @param copies the files to copy, each as the path of the original or as its content
+   * @param copies the files and empty directories to copy, each as the path of the original or as its content
    * @param contentMode the mode of the copies that are given as content
    */
   stage(
@@ -45,18 +45,22 @@ export class OutputDirectory {
     contentMode?: number,
   ): void {
     this.discard();
-    const write = (name: string, content: string | Buffer, mode?: number) => {
+    const locate = (name: string) => {
       const path = join(this.staging, name);
       if (!isInside(path, this.staging))
         throw new OutputDirectoryError(`The file ${name} would be written outside the output directory.`);
+      return path;
+    };
+    const write = (name: string, content: string | Buffer, mode?: number) => {
+      const path = locate(name);
       makeDirectory(dirname(path));
       writeFileSync(path, content, { flag: "wx", ...(mode !== undefined && { mode }) });
     };
     for (const [name, text] of texts) write(name, text);
     for (const [name, original] of copies)
-      if (typeof original === "string")
-        write(name, readRegularSync(original), (statSync(original).mode & 0o777) | 0o600);
-      else write(name, original, contentMode);
+      if (typeof original !== "string") write(name, original, contentMode);
+      else if (statSync(original).isDirectory()) makeDirectory(locate(name));
+      else write(name, readRegularSync(original), (statSync(original).mode & 0o777) | 0o600);
   }
 
   /** Moves the staged files into place. The system refuses this if the destination is no longer empty. */

@@ -37,6 +37,15 @@ async function translate(tasks: readonly string[]) {
 const translated: readonly (readonly [task: string, expected: string])[] = [
   ["apt: { name: a, state: absent, purge: yes }", 'name = "a" state = "purged" allow_removal = ["*"]'],
   ['apt: { name: "b={{ version }}", default_release: "" }', 'name = "b" version = '],
+  ["apt: name=quiet policy_rc_d=101", 'name = "quiet" start_services = false'],
+  ["dnf: { name: kept, enablerepo: '', disable_gpg_check: no }", 'name = "kept"'],
+  [
+    "apt: deb=/tmp/d.deb install_recommends=no allow_downgrade=yes",
+    "--no-install-recommends --allow-downgrades install /tmp/d.deb",
+  ],
+  ["get_url: { url: 'https://f.example/u.zip', dest: /opt/u.zip, http_agent: shop, timeout: 5 }", '"shop" }'],
+  ["{ name: app, unarchive: { src: site.yml, dest: /opt, creates: /opt/app } }", "step.app_existing.exists"],
+  ["{ name: tool, copy: { src: site.yml, dest: /srv/tools } }", 'path = "/srv/tools/site.yml"'],
   ["apt: upgrade=dist", 'package_upgrade { allow_removal = ["*"]'],
   ["apt: deb=/tmp/c.deb", "dpkg-deb -f /tmp/c.deb Version"],
   [
@@ -120,6 +129,10 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["command: ls a > b", 'argv = ["ls", "a", ">", "b"] }'],
   ["command: ls '' a#b ~/c", 'argv = ["ls", "", "a#b", "~/c"] expand_argv = true'],
   ["command: ssh-keygen -N '' -f {{ ansible_hostname }}", `split_arguments("ssh-keygen -N '' -f \${`],
+  [
+    "file: { path: /srv/x, state: directory, recurse: yes, mode: 'u=rwX,g=rX,o=' }",
+    'mode = "0750" recurse = true',
+  ],
 ];
 
 test("translates the parameters of each module into valid steps", async () => {
@@ -264,6 +277,30 @@ test("reports that root keeps its socket login only for the local account", asyn
 
 const manual: readonly (readonly [task: string, reason: string])[] = [
   ["apt: name=a state=build-dep", "supports state only"],
+  ["unarchive: { src: site.yml, dest: /opt, mode: '0600' }", "cannot apply mode"],
+  ["lineinfile: { path: /a, regexp: ^a, line: a, firstmatch: yes }", "With firstmatch"],
+  ["lineinfile: { path: /a, search_string: a, line: a, firstmatch: yes }", "With firstmatch"],
+  ["apt: name=a policy_rc_d=0", "supports policy_rc_d only"],
+  ["apt: name=a state=latest policy_rc_d=101", "only for installing packages"],
+  ["apt: name=a force=yes", "force turns off a security check"],
+  ["apt: upgrade=dist default_release=b", "does not support default_release"],
+  ["dnf: name=a enablerepo=epel", "does not support enablerepo"],
+  ["dnf: name=a exclude=b", "does not support exclude"],
+  ["apt_repository: repo=ppa:a/b filename=c", "filename of apt_repository"],
+  ["apt_repository: repo=ppa:a/b codename=c", "does not support codename"],
+  ["blockinfile: { path: /a, block: a, append_newline: yes }", "supports append_newline only"],
+  ["copy: { dest: /a, content: a, setype: a_t }", "setype of copy"],
+  ["copy: { src: site.yml, dest: /a/, directory_mode: '0700' }", "supports directory_mode only"],
+  ["cron: name=a job=b backup=yes", "supports backup only"],
+  ["file: path=/a state=directory recurse=yes mode=0755", "makes every file executable"],
+  ["file: path=/a src=/b state=link follow=no owner=c", "owner or group of the link"],
+  ["get_url: url=https://a.example/a dest=/a force=yes", "in every run"],
+  ["get_url: url=https://a.example/a dest=/a validate_certs=no", "validate_certs turns off"],
+  ["git: repo=git@a.example:a dest=/a accept_hostkey=yes", "accept_hostkey turns off"],
+  ["mysql_user: name=a priv=a.*:SELECT append_privs=yes", "supports append_privs only"],
+  ["reboot: test_command=ready", "supports test_command only"],
+  ["service: name=a state=started pattern=b", "does not support pattern"],
+  ["user: name=a state=absent force=yes", "removes an account that is in use"],
   ["apt: name=a fail_on_autoremove=yes", "fail_on_autoremove"],
   ["copy: { src: '/var/cache/{{ ansible_architecture }}/a', dest: /a }", "outside the project"],
   [

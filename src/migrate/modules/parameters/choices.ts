@@ -53,6 +53,11 @@ export function demand(task: ModuleTask, condition: Expr, problem: string): void
   task.require(condition, problem);
 }
 
+/** Like {@link demand}, for a condition that must be false. The task is also manual if a value in the project makes it true. */
+export function forbid(task: ModuleTask, condition: Expr, problem: string): void {
+  demand(task, listSamples(task, condition).includes(true) ? literal(false) : not(condition), problem);
+}
+
 /** Demands that a parameter is omitted or has one of the values that the translation supports. */
 export function restrict(
   task: ModuleTask,
@@ -111,11 +116,19 @@ export const isEmpty = (value: Expr): Expr =>
     ? literal(false)
     : equals(value, "");
 
-/** Leaves out parameters that do not affect the resulting state of the host, and reports the ones that are set. */
-export function dropParameters(task: ModuleTask, ...names: readonly string[]): void {
-  const given = names.filter((name) => task.has(name));
-  task.ignore(...given);
-  if (given.length > 0) task.differ("ignored-parameter", `The translation leaves out ${given.join(", ")}.`);
+/** Takes the boolean parameters that turn off a security check when they have the value `off`. The steps always make that check. */
+export function takeSecurityChecks(
+  task: ModuleTask,
+  off: boolean,
+  names: readonly string[],
+  remedy: string,
+): void {
+  for (const name of names) {
+    const isOff = equals(orElse(task.takeBool(name), !off), off);
+    const problem = `The parameter ${name} turns off a security check that Conn3x always makes. ${remedy}`;
+    if (literalValue(isOff) === true || listSamples(task, isOff).includes(true)) task.manual(problem);
+    task.require(not(isOff), problem);
+  }
 }
 
 /** Converts a value with a table. A computed value that is not in the table makes the step fail. */

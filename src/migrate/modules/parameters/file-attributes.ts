@@ -1,11 +1,11 @@
 /** @module Takes the paths, modes and owners that Ansible's file modules have in common. */
 
-import { call, type Expr, hcl, literal, literalValue, template } from "../../expression/expr.ts";
-import { conditional, equals, mapValue, or } from "../../expression/logic.ts";
+import { call, type Expr, hcl, literal, literalValue } from "../../expression/expr.ts";
+import { conditional, mapValue, or } from "../../expression/logic.ts";
 import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
 import { branch, hasSample, isSet, listSamples, takeRequired } from "./choices.ts";
 import { escapeCommandLine } from "./shell-words.ts";
-import { baseName, editOutline, matches, outline } from "./strings.ts";
+import { editOutline, outline } from "./strings.ts";
 
 /** The permissions of a file. At most one of `mode` and `symbolicMode` is set. */
 export interface FileAttributes {
@@ -44,29 +44,8 @@ export function takePath(task: ModuleTask, ...names: readonly [string, ...string
 export const standardDirectory =
   /^(?:\/(?:etc(?:\/default|\/cron\.(?:d|hourly|daily|weekly|monthly|yearly)|\/systemd\/system|\/(?:profile|sudoers|logrotate|sysctl|init|pam)\.d|\/apt)?|home|mnt|opt|root|run|srv|tmp|usr(?:\/local)?(?:\/(?:s?bin|lib|share|src))?|var(?:\/(?:backups|cache|lib|log|run|spool|tmp))?))?\/?$/;
 
-const isDirectoryPath = (path: string): boolean =>
-  path !== "" && (/(?:\/|\.d)$/.test(path) || standardDirectory.test(path));
-
-/** Returns the path of the file that a module writes, given that `dest` can also be the directory for it. */
-export function resolveDestination(task: ModuleTask, dest: Expr, source: Expr): Expr {
-  const inside = (directory: Expr) => template(directory, "/", baseName(source));
-  if (isDirectoryPath(outline(dest)) || task.isCreatedDirectory(dest))
-    return inside(editOutline(dest, (path) => path.replace(/\/+$/, "")));
-  // A computed path can be a directory for one host or item, and a file for another.
-  const directories = listSamples(task, dest)
-    .map(String)
-    .filter((path) => isDirectoryPath(path) || task.isCreatedDirectory(literal(path)));
-  const isDirectory = or(
-    ...directories.map((path) => (path.endsWith("/") ? matches(dest, /\/$/) : equals(dest, path))),
-  );
-  return conditional(isDirectory, inside(call("string", "trimsuffix", dest, "/")), dest);
-}
-
-/** Takes `mode`, `owner`, `group` and the SELinux context. */
+/** Takes `mode`, `owner` and `group`. */
 export function takeFileAttributes(task: ModuleTask, isDirectory = false): FileAttributes {
-  const context = ["seuser", "serole", "setype", "selevel"].filter((name) => task.has(name));
-  task.ignore(...context);
-  if (context.length > 0) task.differ("selinux-context", `The translation leaves out ${context.join(", ")}.`);
   const mode = takeMode(task, "mode", isDirectory);
   const isSymbolic = hasSample(task, mode, /[=+-]/);
   return {

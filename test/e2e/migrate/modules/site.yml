@@ -19,6 +19,8 @@
       loop: [tree, curl]
     - name: pinned package
       apt: name=conn3x-lib=1.0
+    - name: package whose service stays stopped
+      apt: { name: nginx-light, policy_rc_d: 101, install_recommends: false }
     - name: held package
       dpkg_selections: { name: tree, selection: hold }
     - name: answer
@@ -65,6 +67,21 @@
       copy: { src: tree, dest: /srv/m/outer, mode: "0640" }
     - name: directory contents
       copy: { src: tree/, dest: /srv/m/inner }
+    - name: into a standard directory
+      copy: { src: mark.sh, dest: /usr/local/bin, mode: "0755" }
+    - name: into a directory of the host
+      copy: { src: "{{ item }}", dest: /srv/found, mode: u+x }
+      loop: [one.conf, mark.sh]
+    - name: into a directory or to a new name
+      copy: { src: one.conf, dest: "/srv/{{ item }}" }
+      loop: [found-link, m/renamed]
+    - name: into the directory of a package
+      copy: { src: one.conf, dest: /var/www/html }
+    - name: into a directory on the host
+      copy: { src: /srv/existing, dest: /srv/found, remote_src: yes }
+    - name: archive whose marker exists
+      unarchive:
+        { src: /srv/one.tar, dest: /srv/found, remote_src: yes, owner: app, creates: /srv/found/packed }
     - name: copy on the host
       copy: { src: /srv/existing, dest: /srv/m/copied, remote_src: yes, owner: app }
     - name: link
