@@ -50,6 +50,10 @@ export interface ArgumentSpec {
   readonly required?: boolean;
   /** Whether the argument accepts multiple values. Only the last argument of a command may do so. */
   readonly many?: boolean;
+  /** Whether the values are a command for a host, whose options could be mistaken for those of Conn3x. */
+  readonly isRemoteCommand?: boolean;
+  /** The name of an option that takes the place of this argument. */
+  readonly replacedBy?: string;
   /** Returns an error message if the argument is invalid, and otherwise undefined. */
   readonly check?: (text: string) => string | undefined;
   /** Converts the argument to its canonical form before it is passed to the command. */

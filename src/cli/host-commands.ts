@@ -196,7 +196,15 @@ export const hostCommands: readonly CommandDefinition[] = [
     description:
       "The arguments after -- are joined with spaces and run by the shell on each host, as the same user that runs the steps. " +
       "The exit code is 1 if the command fails on any host.",
-    args: [{ name: "COMMAND", description: "Command to run, placed after --", required: true, many: true }],
+    args: [
+      {
+        name: "COMMAND",
+        description: "Command to run, placed after --",
+        required: true,
+        many: true,
+        isRemoteCommand: true,
+      },
+    ],
     options: [
       ...adHocOptions,
       ...batchOptions,
@@ -209,11 +217,20 @@ export const hostCommands: readonly CommandDefinition[] = [
     name: "ssh",
     summary: "Open a shell on a host",
     description:
-      "This command starts the system's ssh with the host's address, user, key, host key and jump hosts. It uses the become settings only with -become, and the host then prompts for any password. " +
+      "This command starts the system's ssh with the host's address, user, key, host key and jump hosts. It uses the become settings only with -become, and the host then prompts for any password, which requires a terminal. " +
       "The exit code is that of the shell or command, 255 if ssh fails, and 1 if the host cannot be selected.",
     args: [
-      { name: "HOST", description: "Name of the host. Omit it with -host" },
-      { name: "COMMAND", description: "Command to run instead of a shell, placed after --", many: true },
+      {
+        name: "HOST",
+        description: "Name of the host, or [USER@]ADDRESS[:PORT] without a configuration. Omit it with -host",
+        replacedBy: "host",
+      },
+      {
+        name: "COMMAND",
+        description: "Command to run instead of a shell, placed after --",
+        many: true,
+        isRemoteCommand: true,
+      },
     ],
     options: sshOptions,
     load: async () => (await import("./commands/ssh.ts")).runSsh,

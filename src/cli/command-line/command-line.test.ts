@@ -317,3 +317,35 @@ it("restricts the type of a command's options to the declared options", () => {
   const unknown = ({ options: given }: CommandContext<BooleanOptionSpec<"deep">>) => given.flag("shallow");
   expect(unknown).toBeTypeOf("function");
 });
+
+describe("remote commands", () => {
+  const parseLine = (line: string) => parseCommandLine(line.split(" "), commandSet);
+
+  it.each([
+    "run -limit web1 grep -v nologin /etc/passwd",
+    "run df -h /",
+    "run reboot -limit web1",
+    "run rm -- -f",
+    "-chdir dir run ls -la",
+    "ssh web1 uptime -p",
+    "ssh web1 grep -- x",
+    "ssh -host web1 df -h",
+  ])("refuses %s", (line) => {
+    expect(parseLine(line)).toMatchObject({ problem: { summary: "Missing -- before the command" } });
+  });
+
+  it.each([
+    ["run -limit web1 -- grep -v -- x", "grep -v -- x"],
+    ["run -limit web1 kill -9 1234", "kill -9 1234"],
+    ["ssh web1 -become", "web1"],
+    ["ssh web1 -become uptime", "web1 uptime"],
+    ["ssh web1 -- dig -host=x -h", "web1 dig -host=x -h"],
+    ["ssh -host web1 -- df -h", "df -h"],
+  ])("accepts %s", (line, args) => {
+    expect(parseLine(line)).toMatchObject({ args: args.split(" ") });
+  });
+
+  it.each(["run -h", "ssh web1 -help", "help run"])("prints the help for %s", (line) => {
+    expect(parseLine(line).kind).toBe("help");
+  });
+});

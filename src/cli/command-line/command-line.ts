@@ -8,7 +8,12 @@ import { type ArgumentSpec, type CommandDefinition, type CommandRegistry, format
 import { type DeclaredOptionNames, normalizeArguments } from "./arguments.ts";
 import { groupOptions } from "./group-options.ts";
 import type { OptionSpec, ParsedOptions, RepeatableOptionValues } from "./option.ts";
-import { checkConsumedCommand, checkHelpTopic, translateParserError } from "./usage-errors.ts";
+import {
+  checkConsumedCommand,
+  checkHelpTopic,
+  checkRemoteCommand,
+  translateParserError,
+} from "./usage-errors.ts";
 
 /** The result of parsing a command line: a command to run, help text to print, or an error. */
 export type ParsedCommandLine =
@@ -29,8 +34,8 @@ export type ParsedCommandLine =
  */
 export function parseCommandLine(argv: readonly string[], set: CommandRegistry): ParsedCommandLine {
   const normalized = addDefaultCommand(normalizeForCommand(argv, set), set);
-  const wrongHelp = checkHelpTopic(normalized, set);
-  if (wrongHelp !== undefined) return { kind: "problem", problem: wrongHelp };
+  const misuse = checkHelpTopic(normalized, set) ?? checkRemoteCommand(normalized, set);
+  if (misuse !== undefined) return { kind: "problem", problem: misuse };
   let called: Omit<Extract<ParsedCommandLine, { readonly kind: "command" }>, "kind"> | undefined;
   let help = "";
   const lists: RepeatedOptionValue[] = [];

@@ -64,6 +64,37 @@ export function checkHelpTopic(normalized: readonly string[], set: CommandRegist
   return listTopLevelNames(set).includes(name) ? undefined : unknownCommandError(name, [], set);
 }
 
+/**
+ * Returns an error if an option or `--` follows a remote command that has no `--` before it. Neither reading is safe:
+ * `grep -v x` would lose its option, or `reboot -limit web1` would run on all hosts.
+ */
+export function checkRemoteCommand(
+  normalized: readonly string[],
+  set: CommandRegistry,
+): Diagnostic | undefined {
+  const command = findCommand(normalized, set);
+  if (!command?.args?.at(-1)?.isRemoteCommand) return undefined;
+  const separator = normalized.indexOf("--");
+  const words = separator === -1 ? normalized : normalized.slice(0, separator + 1);
+  const hasOption = (name: string): boolean => words.some((word) => word.startsWith(`--${name}=`));
+  const leading = command.args
+    .slice(0, -1)
+    .filter(({ replacedBy }) => replacedBy === undefined || !hasOption(replacedBy))
+    .map(({ name }) => name);
+  const before = [...command.name.split(" "), ...leading];
+  const start = words.flatMap((word, i) => (isOption(word) ? [] : i))[before.length];
+  if (start === undefined || !words.slice(start).some(isOption)) return undefined;
+  const syntax = ["conn3x", command.name, "[options]", ...leading, "--", "COMMAND"].join(" ");
+  return errorDiagnostic(
+    "invalid-command-line",
+    "Missing -- before the command",
+    `An option after the command could be meant for the command or for Conn3x, so nothing was run. Put the options of Conn3x before --, and the command with its own options after it: ${syntax}`,
+  );
+}
+
+/** The parser treats a single dash and a negative number as arguments. */
+const isOption = (word: string): boolean => /^-(?!\d*$)/.test(word);
+
 /** Returns an error if a global option consumed the command name as its value, as in `conn3x -chdir plan`. */
 export function checkConsumedCommand(argv: readonly string[], set: CommandRegistry): Diagnostic | undefined {
   const swallowed = argv.findIndex((argument, i) => {
