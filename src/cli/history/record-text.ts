@@ -68,7 +68,7 @@ function renderChanges(changes: readonly ChangeGroup[], isExpanded: boolean): st
       list(group.paths),
       group.action,
       group.result,
-      formatLongest(group),
+      formatDurations(group),
     ];
     const [first = "", ...more] = listExplanations(group, isExpanded);
     return [[...cells, first], ...more.map((line) => [...cells.map(() => ""), line])];
@@ -76,10 +76,13 @@ function renderChanges(changes: readonly ChangeGroup[], isExpanded: boolean): st
   return renderTable([["STEP", "HOSTS", "PATHS", "ACTION", "RESULT", "TIME", "REASON"], ...rows]);
 }
 
-/** Returns the time of a change on its slowest host. */
-function formatLongest({ durations = [] }: ChangeGroup): string {
+/** Returns the time of a change, or the range from its fastest to its slowest host. */
+function formatDurations({ durations = [] }: ChangeGroup): string {
   const known = durations.filter((duration) => duration !== null);
-  return known.length === 0 ? "-" : formatElapsed(known.reduce((a, b) => Math.max(a, b)));
+  if (known.length === 0) return "-";
+  const shortest = formatElapsed(known.reduce((a, b) => Math.min(a, b)));
+  const longest = formatElapsed(known.reduce((a, b) => Math.max(a, b)));
+  return shortest === longest ? longest : `${shortest}-${longest}`;
 }
 
 const approvalTexts: Readonly<Record<RunSummary["approval"], string>> = {
