@@ -18,7 +18,7 @@ import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts
 import type { PlanDisplayOption } from "../command-line/shared-options.ts";
 import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
-import { formatLiveLines } from "../render/live-lines.ts";
+import { formatLiveLines, keepLastSegments } from "../render/live-lines.ts";
 import { renderPlan } from "../render/plan.ts";
 import { applyReport, planReport } from "../render/report.ts";
 import { renderSlowestSteps } from "../render/slowest-steps.ts";
@@ -100,7 +100,9 @@ function openTextView(
     },
     output(instance, lines) {
       const name = getPlanFormat(options) === "resources" ? instance.address : displayName(instance);
-      terminal.out(`${needsBlankLine ? "\n" : ""}${formatLiveLines(name, lines, terminal.colors)}`);
+      terminal.out(
+        `${needsBlankLine ? "\n" : ""}${formatLiveLines(name, keepLastSegments(lines), terminal.colors)}`,
+      );
       needsBlankLine = false;
       return terminal.drained();
     },

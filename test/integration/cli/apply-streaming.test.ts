@@ -60,6 +60,15 @@ test.each([
   ]);
 });
 
+test("shows only the last segment of a redrawn line, and keeps it masked", async () => {
+  const script = `printf '5%%\\r50%%\\rdone\\r\\r\\n1%%\\r   \\ris %s\\r  \\r\\n' "$KEY"`;
+  writeSteps(command("work", script, 'secret_environment = { KEY = "s3cr" }'));
+  expect(listStreamed((await conn3x(["apply", "-auto-approve", "-stream"])).stdout)).toEqual([
+    "web / work on web1 | done",
+    "web / work on web1 | is (sensitive value)",
+  ]);
+});
+
 test("streams nothing of a sensitive command, and nothing without the option", async () => {
   writeSteps(command("private", "echo text", "sensitive = true"));
   expect(listStreamed((await conn3x(["apply", "-auto-approve", "-stream"])).stdout)).toEqual([]);
