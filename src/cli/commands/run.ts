@@ -50,7 +50,9 @@ async function runInBatches(
   const print = (text: string): void => {
     if (!isJson) terminal.out(text);
   };
+  const pending = new Set(hosts);
   const finish = (target: TargetHost, outcome: Partial<HostOutput> | undefined): void => {
+    pending.delete(target);
     outputs.set(target, { ...outputs.get(target)!, ...outcome });
     recording.update();
     print(hostOutputText(outputs.get(target)!, terminal.colors));
@@ -86,6 +88,8 @@ async function runInBatches(
     await forEach(batch, task);
     failures += batch.filter((target) => hasFailed(outputs.get(target)!)).length;
   }
+  // Only an interrupt leaves hosts pending.
+  for (const target of pending) finish(target, undefined);
   await recording.finish([...outputs.values()].some(hasFailed));
   return [...outputs.values()];
 }

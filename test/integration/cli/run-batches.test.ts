@@ -53,6 +53,19 @@ test("starts a batch only after the previous one has finished", async () => {
   });
 });
 
+test("lists the hosts that were not run after an interrupt", async () => {
+  const signals: NodeJS.Signals[] = ["SIGINT"];
+  const { status, stdout } = await program.run(
+    ["run", "-batch=1", "-limit=web[123]", "--", "echo up; sleep 600"],
+    {
+      cwd: site.directory,
+      watch: (text) => (text.includes("| up") ? signals.pop() : undefined),
+    },
+  );
+  expect(status).toBe(1);
+  expect(stdout).toContain("web2: not run\nweb3: not run\n");
+});
+
 test.each(["-batch=0", "-batch=1,", "-batch=101%", "-max-failures=-1", "-max-failures= "])(
   "rejects %j",
   async (option) => {
