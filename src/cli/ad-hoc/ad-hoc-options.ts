@@ -22,7 +22,7 @@ export const adHocOptions = [
   ...hostSourceOptions,
   limit,
   parallelism("hosts"),
-  askBecomePass,
+  flag(askBecomePass.name, `${askBecomePass.description}. With -host, it implies -become`),
   ...hostLogOptions,
   json,
 ] as const satisfies readonly OptionSpec[];

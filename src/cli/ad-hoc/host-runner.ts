@@ -77,7 +77,9 @@ export async function withHostRunner<T>(
   const { options } = context;
   const selection = { ...readHostSelection(options), limits: options.list("limit"), needsLogins };
   const read = await readHostSource(options);
-  const becomesByDefault = needsRoot && hasCommandLineHosts(options);
+  // The hosts of -host have no become settings, so a password would have no other use.
+  const hasPassword = options.flag("ask-become-pass") && options.list("host").length > 0;
+  const becomesByDefault = hasPassword || (needsRoot && hasCommandLineHosts(options));
   const become = readBecomeOption(context) ?? (becomesByDefault || undefined);
   const parallelism = Number(options.value("parallelism") ?? 64);
   return withSelectedHosts(

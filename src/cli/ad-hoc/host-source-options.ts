@@ -73,7 +73,7 @@ export const hostSourceOptions = [
   ...keyFileOptions,
   flag(
     "become",
-    "Use sudo, or the host's become settings. With -host or -inventory, this is the default if the command needs root",
+    "Use sudo, or the host's become settings. With -host or -inventory, only access, health, freeze and unfreeze do so by default",
   ),
 ] as const satisfies readonly OptionSpec[];
 

@@ -2,6 +2,7 @@
  * @module Determines where a command such as `conn3x run` finds its hosts: in the configuration, or in `-host` or
  * `-inventory`. These options become a circuit in memory, so their hosts are validated and logged in to like all others.
  */
+import { existsSync } from "node:fs";
 import { type Configuration, loadParsedFile } from "../../compiler/index.ts";
 import { appendDetail, type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
@@ -26,12 +27,20 @@ type Options = ParsedOptions<HostSourceOption>;
 /** The name of the generated source. Diagnostics never quote it, because the user has not written it. */
 const generatedFile = "<command line>.circuit.hcl";
 
-/** Returns the configuration that defines the hosts. Conflicting options are among its diagnostics. */
-export async function readHostSource(options: Options): Promise<ConfigurationWithVariables> {
-  const read = hasCommandLineHosts(options)
-    ? await compileCommandLineHosts(options)
-    : await readConfigurationWithOptionalSecrets(options);
-  const conflict = findConflict(options);
+interface HostSource extends ConfigurationWithVariables {
+  /** Whether the only host is the destination that was passed to {@link readHostSource}. */
+  readonly isDestination?: boolean;
+}
+
+/**
+ * Returns the configuration that defines the hosts. Conflicting options are among its diagnostics.
+ * @param destination the host to use, as with `-host`, if there is no other source of hosts
+ */
+export async function readHostSource(options: Options, destination?: string): Promise<HostSource> {
+  const read = await readHosts(options, destination);
+  const hostList = checkInventoryPath(options.value("inventory"));
+  if (hostList !== undefined) return { ...read, diagnostics: [hostList] };
+  const conflict = findConflict(options, isGenerated(read.configuration));
   if (conflict !== undefined)
     return {
       ...read,
@@ -46,6 +55,28 @@ export async function readHostSource(options: Options): Promise<ConfigurationWit
   };
 }
 
+async function readHosts(options: Options, destination: string | undefined): Promise<HostSource> {
+  if (hasCommandLineHosts(options))
+    return compileCommandLineHosts(options, options.list("host").flatMap(splitDestinations));
+  const read = await readConfigurationWithOptionalSecrets(options);
+  const hasConfiguration = !read.diagnostics.some(({ code }) => code === "no-configuration");
+  if (hasConfiguration || destination === undefined || parseDestination(destination) === undefined)
+    return read;
+  return { ...(await compileCommandLineHosts(options, [destination])), isDestination: true };
+}
+
+const isGenerated = ({ files }: Configuration): boolean => files[0]?.name === generatedFile;
+
+/** Returns an error for Ansible's way to list hosts, as in `-i web1,`. */
+function checkInventoryPath(path: string | undefined): Diagnostic | undefined {
+  if (!path?.includes(",") || existsSync(path)) return undefined;
+  return errorDiagnostic(
+    "invalid-option-value",
+    "Invalid value for option -inventory",
+    `No file or directory is named ${quote(path)}. To list hosts, use -host ${splitDestinations(path).join(",")} instead.`,
+  );
+}
+
 /** Returns the part of the request for `selectHosts` that all commands share. */
 export const readHostSelection = (options: Options) => ({
   circuits: options.list("circuit"),
@@ -55,9 +86,9 @@ export const readHostSelection = (options: Options) => ({
 /** Rewrites the diagnostics about a generated circuit in the terms of the command line. */
 export function describeWithoutSource(
   diagnostics: readonly Diagnostic[],
-  { files }: Configuration,
+  configuration: Configuration,
 ): readonly Diagnostic[] {
-  return files[0]?.name === generatedFile ? diagnostics.map(rewriteDiagnostic) : diagnostics;
+  return isGenerated(configuration) ? diagnostics.map(rewriteDiagnostic) : diagnostics;
 }
 
 function rewriteDiagnostic(diagnostic: Diagnostic): Diagnostic {
@@ -69,6 +100,7 @@ function rewriteDiagnostic(diagnostic: Diagnostic): Diagnostic {
     );
     return { ...rest, summary: "Failed to decrypt the inventory", detail };
   }
+  if (rest.code === "host-key-unknown") return { ...rest, detail: rewriteHostKeyAdvice(rest.detail) };
   if (range?.file.name !== generatedFile) return diagnostic;
   const cause = rest.detail.replace(
     /^(?:Call to function "[^"]*" failed|Invalid value for "path" parameter): /,
@@ -80,13 +112,21 @@ function rewriteDiagnostic(diagnostic: Diagnostic): Diagnostic {
   return { ...rest, detail, ...(cause !== rest.detail && { summary: "Failed to read the inventory" }) };
 }
 
-function findConflict(options: Options): string | undefined {
+const rewriteHostKeyAdvice = (detail: string): string =>
+  detail
+    .replace(
+      /^If a circuit defines the host, .*$/m,
+      'Alternatively, log in to the host once with "conn3x ssh" or ssh, and confirm the fingerprint at the prompt.',
+    )
+    .replace(/\nA jump host does not inherit .*/, "");
+
+function findConflict(options: Options, isWithoutConfiguration: boolean): string | undefined {
   const hasInventory = options.value("inventory") !== undefined;
   if (hasInventory && options.list("host").length > 0)
     return "-host cannot be combined with -inventory. To select some hosts of the inventory, use -limit.";
   if (!hasInventory && options.value("vault-password-file") !== undefined)
     return "-vault-password-file applies only to -inventory. Add that option, or remove this one.";
-  if (hasCommandLineHosts(options)) return undefined;
+  if (isWithoutConfiguration) return undefined;
   const login = (["user", "private-key", "known-hosts"] as const).find(
     (name) => options.value(name) !== undefined,
   );
@@ -96,11 +136,14 @@ function findConflict(options: Options): string | undefined {
   );
 }
 
-async function compileCommandLineHosts(options: Options): Promise<ConfigurationWithVariables> {
+async function compileCommandLineHosts(
+  options: Options,
+  destinations: readonly string[],
+): Promise<ConfigurationWithVariables> {
   const inventory = options.value("inventory");
   const hosts =
     inventory === undefined
-      ? printDestinations(options.list("host").flatMap(splitDestinations))
+      ? printDestinations(destinations)
       : printInventoryCall(inventory, options.value("vault-password-file"));
   const ssh = printSettings({
     user: options.value("user"),

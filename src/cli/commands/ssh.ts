@@ -38,18 +38,19 @@ export async function runSsh(context: SshContext): Promise<ExitCode> {
 
 /**
  * Returns undefined after it has reported an error.
- * @param name the name of a host or a pattern as for `-limit`. Without it, all hosts match.
+ * @param name the name of a host, a pattern as for `-limit`, or a destination. Without it, all hosts match.
  */
 async function selectOneHost(
   { terminal, options }: SshContext,
   name: string | undefined,
 ): Promise<TargetHost | undefined> {
-  const read = await readHostSource(options);
+  const read = await readHostSource(options, name);
   const report = (diagnostics: readonly Diagnostic[]): void =>
     terminal.report(describeWithoutSource(diagnostics, read.configuration));
   if (hasErrors(read.diagnostics)) return void report(read.diagnostics);
   const provider = createProvider({ sessions: createOfflineSessionPool() });
-  const selection = { ...readHostSelection(options), limits: name === undefined ? [] : [name] };
+  const limits = name === undefined || read.isDestination ? [] : [name];
+  const selection = { ...readHostSelection(options), limits };
   const { hosts, diagnostics } = await selectHosts({ ...read, provider }, selection);
   // Warnings about the configuration would end up in the output of the command.
   if (hasErrors(diagnostics)) return void report(diagnostics);

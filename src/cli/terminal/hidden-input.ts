@@ -1,5 +1,7 @@
 /** @module Reads secrets from the terminal without echoing them. Secrets are never read from a pipe. */
 import { StringDecoder } from "node:string_decoder";
+import { ReadStream } from "node:tty";
+import { openSync } from "../../platform/files/write.ts";
 
 /** Checks whether both standard input and standard error are terminals. */
 export const canPromptHidden = (): boolean => process.stdin.isTTY === true && process.stderr.isTTY === true;
@@ -8,12 +10,34 @@ export const canPromptHidden = (): boolean => process.stdin.isTTY === true && pr
  * Reads a line without echoing it. The prompt is written to standard error, because standard output may be redirected.
  * @returns the input, or undefined if the input ends or the user presses Ctrl-C, which also raises SIGINT as usual
  */
-export function promptHidden(question: string): Promise<string | undefined> {
-  const { stdin, stderr } = process;
+export const promptHidden = (question: string): Promise<string | undefined> =>
+  readHiddenLine(question, process.stdin);
+
+/** Like {@link promptHidden}, for a command whose standard input carries data. */
+export async function promptOnControllingTerminal(question: string): Promise<string | undefined> {
+  const terminal = openControllingTerminal();
+  if (terminal === undefined) return undefined;
+  try {
+    return await readHiddenLine(question, terminal);
+  } finally {
+    terminal.destroy();
+  }
+}
+
+function openControllingTerminal(): ReadStream | undefined {
+  try {
+    return new ReadStream(openSync("/dev/tty", "r"));
+  } catch {
+    return undefined;
+  }
+}
+
+function readHiddenLine(question: string, stdin: ReadStream): Promise<string | undefined> {
+  const { stderr } = process;
   const decoder = new StringDecoder("utf8");
   const typed: string[] = [];
-  stderr.write(question);
   stdin.setRawMode(true);
+  stderr.write(question);
   stdin.resume();
   return new Promise((resolve) => {
     const finish = (input: string | undefined): void => {

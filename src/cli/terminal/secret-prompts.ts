@@ -2,9 +2,9 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SessionPoolOptions } from "../../host/ssh/index.ts";
-import type { ParsedOptions } from "../command-line/option.ts";
+import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
 import type { HostConnectionOption, InteractiveInputOption } from "../command-line/shared-options.ts";
-import { canPromptHidden, promptHidden } from "./hidden-input.ts";
+import { canPromptHidden, promptHidden, promptOnControllingTerminal } from "./hidden-input.ts";
 
 export type PromptedSecrets = Pick<SessionPoolOptions, "promptForPassphrase" | "becomePassword">;
 
@@ -16,11 +16,14 @@ export type PromptedSecrets = Pick<SessionPoolOptions, "promptForPassphrase" | "
 export async function promptForSecrets(
   options: ParsedOptions<HostConnectionOption>,
 ): Promise<PromptedSecrets | Diagnostic> {
+  const sendsInput = options.declaring<BooleanOptionSpec<"stdin">>("stdin")?.flag("stdin") === true;
+  const hasTerminal = sendsInput ? process.stderr.isTTY === true : canPromptHidden();
+  const readSecret = sendsInput ? promptOnControllingTerminal : promptHidden;
   const canPrompt =
-    canPromptHidden() && options.declaring<InteractiveInputOption>("input")?.flag("input") !== false;
-  const prompt = canPrompt ? { promptForPassphrase: promptHidden } : {};
+    hasTerminal && options.declaring<InteractiveInputOption>("input")?.flag("input") !== false;
+  const prompt = canPrompt ? { promptForPassphrase: readSecret } : {};
   if (!options.flag("ask-become-pass")) return prompt;
-  const becomePassword = canPrompt ? await promptHidden("Become password: ") : undefined;
+  const becomePassword = canPrompt ? await readSecret("Become password: ") : undefined;
   return becomePassword === undefined || becomePassword === ""
     ? missingPasswordError(canPrompt)
     : { ...prompt, becomePassword };

@@ -32,6 +32,10 @@ describeLab("shells and hosts without a configuration", () => {
          echo 'ops:${password}' | chpasswd
          echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops
          cp -r /root/.ssh /home/ops && chown -R ops /home/ops/.ssh
+         useradd -m typist
+         echo 'typist:${password}' | chpasswd
+         echo 'typist ALL=(ALL) ALL' >/etc/sudoers.d/typist
+         cp -r /root/.ssh /home/typist && chown -R typist /home/typist/.ssh
          echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/00-password.conf
          rm /etc/doas.conf
          systemctl reload ssh`,
@@ -62,6 +66,13 @@ describeLab("shells and hosts without a configuration", () => {
   const inlineKey = "private_key = var.key";
   const printBastion = (): string =>
     `bastion {\naddress = "${lab.hosts[1].address}"\nhost_key = "${lab.hosts[1].hostKey}"\n}`;
+
+  /** Runs a shell script, in which `conn3x` is the CLI, on a terminal, and types a response to one prompt. */
+  function runOnTerminal(script: string, text: string, input: string) {
+    const line = script.replace("conn3x", `'${process.execPath}' '${cliFile}'`);
+    const options = { cwd, env: getEnvironment(), inputOn: { text, input } };
+    return builtProgram.spawn("script", ["-qefc", line, "/dev/null"], options);
+  }
 
   test("passes on the streams and the exit status, and becomes root only with -become", async () => {
     writeCircuit(inlineKey);
@@ -181,6 +192,61 @@ describeLab("shells and hosts without a configuration", () => {
       stderr: "",
     });
     expect([readdirSync(cwd), readdirSync(join(home, ".ssh"))]).toEqual([[], ["config"]]);
+  });
+
+  test("advises a first login for an unknown host key, and prompts for it", async () => {
+    const destination = `ops@${lab.hosts[0].address}`;
+    const options = [`-private-key=${lab.lab.keyFile}`, `-known-hosts=${join(home, "known")}`];
+    const run = () => conn3x(["run", `-host=${destination}`, ...options, "--", "true"]);
+    const advice = (await run()).stderr.replaceAll(/\s+/g, " ");
+    expect(advice).toContain('once with "conn3x ssh"');
+    expect(advice).not.toContain("host_key_checking");
+    const script = `conn3x ssh ${destination} ${options.join(" ")} -- exit 7`;
+    expect(await runOnTerminal(script, "continue connecting", "no\n")).toMatchObject({ status: 255 });
+    expect(await runOnTerminal(script, "continue connecting", "yes\n")).toMatchObject({ status: 7 });
+    expect(await run()).toMatchObject({ status: 0 });
+  });
+
+  test.each([
+    ["a password", `password = "${password}"\nagent = false`, 7],
+    ["strict checking", `${inlineKey}\nhost_key_checking = "strict"`, 255],
+  ])("handles an unknown host key with %s", async (_, settings, status) => {
+    writeCircuit(`${settings}\nknown_hosts_file = "${join(home, "known")}"`);
+    const file = join(cwd, "main.circuit.hcl");
+    writeFileSync(file, readFileSync(file, "utf8").replace(/, host_key = "[^"]*"/, ""));
+    const outcome = await runOnTerminal("conn3x ssh web1 -- exit 7", "continue connecting", "yes\n");
+    expect(outcome).toMatchObject({ status });
+  });
+
+  test("advises run -stdin if sudo needs a password, and -K then becomes root", async () => {
+    const options = [
+      `-host=typist@${lab.hosts[0].address}`,
+      `-private-key=${lab.lab.keyFile}`,
+      `-known-hosts=${lab.lab.knownHostsFile}`,
+    ];
+    expect(await conn3x(["ssh", "-become", ...options, "--", "cat"], "hi\n")).toEqual({
+      status: 1,
+      stdout: "",
+      stderr: expect.stringContaining('"conn3x run -become -stdin" instead, with -K'),
+    });
+    const script = `echo hi | conn3x run -stdin -K ${options.join(" ")} -- 'echo "[$(id -un) $(cat)]"'`;
+    const { status, stdout } = await runOnTerminal(script, "Become password:", `${password}\n`);
+    expect([status, stdout]).toEqual([0, expect.stringContaining("[root hi]")]);
+  });
+
+  test("passes the input to a command or a shell with -become", async () => {
+    writeCircuit(inlineKey);
+    expect((await conn3x(["ssh", "-become", "web1", "--", "cat"], "hi\n")).stdout).toBe("hi\n");
+    expect((await conn3x(["ssh", "-become", "web1"], "id -un\n")).stdout).toMatch(/^root$/m);
+  });
+
+  test("suggests -host for a list of hosts in -inventory", async () => {
+    const { address } = lab.hosts[0];
+    const { status, stderr } = await conn3x(["run", "-inventory", `${address},`, "--", "true"]);
+    expect([status, stderr.replaceAll(/\s+/g, " ")]).toEqual([
+      1,
+      expect.stringContaining(`use -host ${address} `),
+    ]);
   });
 
   test("opens a shell on a host of -host or -inventory", async () => {

@@ -285,7 +285,7 @@ function effectiveChecking(login: SshLoginSettings, word: string | undefined): H
     : login.hostKeyChecking;
 }
 
-/** Parses a value of `StrictHostKeyChecking`. Conn3x never prompts for host keys, so `ask` means strict. */
+/** Parses a value of `StrictHostKeyChecking`. Only `conn3x ssh` can prompt, so `ask` means strict. */
 function parseHostKeyChecking(word: string | undefined): HostKeyChecking {
   switch (word?.toLowerCase()) {
     case "accept-new":

@@ -8,6 +8,13 @@
 # prompts with "(user@host) ".
 hop=${CONN3X_HOP:-0}
 case $1 in
+  "The authenticity of host "* | "Please type 'yes'"*)
+    # ssh sends all prompts here, but only a person can confirm a host key.
+    [ -n "$CONN3X_INTERACTIVE" ] || exit 1
+    printf '%s' "$1" >/dev/tty || exit 1
+    read -r reply </dev/tty || exit 1
+    printf '%s\n' "$reply"
+    exit ;;
   "Enter passphrase for "* | "Bad passphrase, try again"*)
     eval "secret=\$CONN3X_PASSPHRASE_$hop"
     attempts="p1 p2 p3 p4" ;;

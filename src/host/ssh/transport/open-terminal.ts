@@ -22,7 +22,7 @@ const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 export async function openTerminal(login: SshLoginSettings, command: string | undefined): Promise<number> {
   if (login.execCommand !== undefined || login.transport === "local") throw withoutSshError(login);
   checkLoginNames(login);
-  const remoteCommand = login.become ? buildBecomeCommand(login, command) : command;
+  const remoteCommand = login.become ? buildCheckedBecomeCommand(login, command) : command;
   using directory = await makeShortRunDirectory();
   const helpers = { agents: createPrivateAgentPool(), passphrases: undefined, isInteractive: true };
   const { args, env, release } = await prepareOpensshCommand(login, directory.path, helpers);
@@ -43,9 +43,20 @@ function listSessionOptions(
   // The agent that would be forwarded is the one that holds the configured key.
   if (privateKey !== undefined) options.push("-o", "ForwardAgent=no");
   if (command === undefined) return options;
-  // A terminal would alter the bytes of a pipe or file.
-  const hasTerminal = isatty(0) && isatty(1);
-  return [...options, "-o", "RemoteCommand=none", hasTerminal ? "-t" : "-T"];
+  return [...options, "-o", "RemoteCommand=none", hasTerminal() ? "-t" : "-T"];
+}
+
+/** Checks whether the host gets a terminal, which would alter the bytes of a pipe or file. */
+const hasTerminal = (): boolean => isatty(0) && isatty(1);
+
+/** Without a terminal, the escalation is tried first, so that its failure gets advice and consumes no input. */
+function buildCheckedBecomeCommand(login: SshLoginSettings, command: string | undefined): string {
+  const become = buildBecomeCommand(login, command);
+  if (hasTerminal()) return become;
+  const check = buildBecomeCommand(login, command === undefined ? undefined : ":");
+  const advice = `conn3x: ${login.becomeMethod} cannot prompt for a password while the input or output is redirected. Use "conn3x run -become -stdin" instead, with -K unless become_password is set.`;
+  const script = `${check} </dev/null >/dev/null || { echo ${quote(advice)} >&2; exit 1; }; exec ${become}`;
+  return `/bin/sh -c ${quote(script)}`;
 }
 
 /** The program prompts on the terminal if it needs a password. */

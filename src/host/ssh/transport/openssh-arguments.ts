@@ -20,11 +20,13 @@ export interface PreparedCredentials {
  * @param login the connection settings as the user configured them
  * @param effective the same settings with `ssh_config` applied, for values such as timeouts that Conn3x also enforces
  *   itself
+ * @param isInteractive whether a person can respond to the prompt for an unknown host key
  */
 export function opensshArguments(
   login: SshLoginSettings,
   effective: EffectiveLoginSettings,
   prepared: PreparedCredentials,
+  isInteractive = false,
 ): string[] {
   const isSet = (name: keyof SshLoginSettings): boolean =>
     login[name] !== undefined && !login.defaulted?.includes(name);
@@ -34,6 +36,8 @@ export function opensshArguments(
   const namedFile = login.knownHostsFile?.includes("%") ? effective.knownHostsFiles[0] : login.knownHostsFile;
   const configuredFile = isSet("knownHostsFile") ? namedFile : undefined;
   const hostKeyChecking = prepared.hostKey === undefined ? effective.hostKeyChecking : "strict";
+  // Without a prompt, ssh's default of `ask` must become `yes`.
+  const forcesStrict = prepared.hostKey !== undefined || (hostKeyChecking === "strict" && !isInteractive);
   // With host key checking off, use /dev/null. Otherwise ssh would record the unverified key, and later strict logins
   // would trust it.
   const knownHostsFile =
@@ -55,7 +59,7 @@ export function opensshArguments(
     ...(isSet("user") ? ["-l", login.user] : []),
     // If ssh_config relaxes host key checking, leave the option out so that ssh evaluates the file itself. Unlike
     // Conn3x, ssh honours `Match exec` blocks.
-    ...(isSet("hostKeyChecking") || hostKeyChecking === "strict"
+    ...(isSet("hostKeyChecking") || forcesStrict
       ? option("StrictHostKeyChecking", strictHostKeyCheckingValues[hostKeyChecking])
       : []),
     ...algorithmOptions(login, option),

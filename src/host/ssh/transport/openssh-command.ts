@@ -64,7 +64,7 @@ export async function prepareOpensshCommand(
     return [
       // The first value of an option wins.
       ...(isInteractive ? ["-o", "LogLevel=INFO"] : []),
-      ...opensshArguments(own, effective, files),
+      ...opensshArguments(own, effective, files, isInteractive),
       "-o",
       `BatchMode=${isInteractive || needsAskpass(own) ? "no" : "yes"}`,
       ...(await jumpArguments(own, declaringLogin)),
@@ -103,7 +103,9 @@ export async function prepareOpensshCommand(
     await writeAskpass(program);
     const hasPassword = logins.some(({ password }) => password !== undefined);
     const shell = hasPassword ? await writeProxyShell(join(directory, "sh")) : {};
-    return { args, env: { ...process.env, ...askpassEnvironment(program, logins), ...shell }, release };
+    const prompts = { CONN3X_INTERACTIVE: isInteractive ? "1" : "" };
+    const env = { ...process.env, ...askpassEnvironment(program, logins), ...shell, ...prompts };
+    return { args, env, release };
   } catch (error) {
     release();
     throw error;
