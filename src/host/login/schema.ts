@@ -384,7 +384,7 @@ export const providerBlock: BlockSchema = {
     applying: bool({
       optional: true,
       description:
-        "Set it to `terraform.applying`, so that the provider can distinguish the plan of `tofu apply` from the changes that follow. Conn3x generates it when it compiles the circuits of a root module.",
+        "In a `provider` block of your own, set it to `terraform.applying`, so that the provider can distinguish the plan of `tofu apply` from the changes that follow. A root module with compiled circuits already has it.",
     }),
     circuit_awaits_hosts: bool({
       optional: true,
