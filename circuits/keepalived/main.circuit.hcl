@@ -23,11 +23,11 @@ locals {
 
 circuit "keepalived" {
   locals {
-    interfaces = compact(concat([var.interface], [
+    interfaces = var.interface != null ? [var.interface] : [
       for name, interface in host.facts.interfaces : name if anytrue([
         for own in interface.addresses : try(cidrhost(own, 0) == cidrhost("${var.address}/${split("/", own)[1]}", 0), false)
       ])
-    ]))
+    ]
   }
 
   step "supported" {

@@ -92,6 +92,7 @@ const callsWithFacts = [
     "container_host",
     'containers = { app = { image = "docker.io/a/b:1" } }\nquadlets = true',
   ],
+  ["keepalived_set", "keepalived", 'address = "192.0.2.10"\ninterface = "eth0"'],
   ["mail_relay_set", "mail_relay", 'relay = "smtp.example.org"\nsettings = { myhostname = "a.example.org" }'],
   ["php_fpm_set", "php_fpm", 'pools = { shop = {} }\nphp_version = "8.4"'],
 ]
@@ -190,6 +191,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       // The jails exempt the address from which the controller connects.
       "fail2ban/jails",
       // These need a fact unless a variable replaces it.
+      "keepalived/config",
       "mail_relay/settings",
       "nginx_with_tls/config",
       "php_fpm/pools",
