@@ -115,6 +115,12 @@ export const userKind = defineStep({
     exists: ({ settings, facts }) =>
       (facts.user !== undefined && !facts.isDisabled) || isDesiredAbsent(settings),
     values: readValues,
+    differences: {
+      create_home: ({ found }) =>
+        found.create_home === false
+          ? [{ text: "The home directory is missing.", remedy: "It will be created." }]
+          : undefined,
+    },
     // The user is meant to replace a temporary password, so all non-empty passwords then have the same fingerprint.
     secret: ({ settings, facts: { shadow } }) => ({
       fingerprint:
