@@ -22,7 +22,9 @@ print(json.dumps([load(text) for text in json.load(sys.stdin)]))`;
 
 /** Returns the data of each document, or an error message if it is invalid or has a type that JSON lacks. */
 const loadWithPyYaml = (texts: readonly string[]): readonly ({ a: Plain } | string)[] =>
-  JSON.parse(execFileSync("python3", ["-c", program], { input: JSON.stringify(texts), encoding: "utf8" }));
+  JSON.parse(
+    execFileSync("/usr/bin/python3", ["-c", program], { input: JSON.stringify(texts), encoding: "utf8" }),
+  );
 
 const { edit, imported } = createEditTester(yamlValueKind);
 
