@@ -3,7 +3,7 @@ import pico from "picocolors";
 import { expect, test } from "vitest";
 import type { CheckStatus, Schedule } from "../../fleet/index.ts";
 import { statusHtml } from "../render/html/status-html.ts";
-import { renderStatus } from "./status-text.ts";
+import { listSelectionArguments, renderStatus } from "./status-text.ts";
 import type { WorkspaceStatus } from "./workspace-status.ts";
 
 const hosts = Array.from({ length: 10_000 }, (_, i) => `web${i}`);
@@ -63,4 +63,9 @@ test("keeps the page below a megabyte, and escapes its text", () => {
   expect(page).toContain("Some findings or host names are omitted");
   expect(page).toContain("web9999");
   expect(page).not.toContain("<img");
+});
+
+test("lists a selection's options that have a single value", () => {
+  expect(listSelectionArguments({ limit: ["!a"], runOnceOn: "" })).toEqual(["-limit=!a"]);
+  expect(listSelectionArguments({ runOnceOn: "b" })).toEqual(["-run-once-on=b"]);
 });

@@ -187,9 +187,11 @@ export function formatTiming(timing: ScheduleTiming): string {
 
 /** Converts a selection back to command-line options. */
 export const listSelectionArguments = (selection: RunFilterOptions): readonly string[] =>
-  Object.entries(selection).flatMap(([name, values]: [string, boolean | readonly string[]]) => {
+  Object.entries(selection).flatMap(([name, values]: [string, RunFilterOptions[keyof RunFilterOptions]]) => {
     const option = `-${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    if (typeof values === "boolean") return values ? [option] : [];
+    if (!values) return [];
+    if (values === true) return [option];
+    if (typeof values === "string") return [`${option}=${values}`];
     return values.map((value) => `${option}=${value}`);
   });
 
