@@ -13,7 +13,7 @@ const filesIn = (folder: string, ending: string): readonly string[] =>
     .map((name) => join(folder, name));
 
 const rules = read("docs/dev/rules.md") + read("docs/dev/provider-rules.md");
-const defined = [...rules.matchAll(/^\| ([A-Z]\d+) \|/gm)].map(([, code]) => code!);
+const defined = [...rules.matchAll(/^(?:\| |\*\*)([A-Z]\d+)(?: \||\*\*)/gm)].map(([, code]) => code!);
 const sourceReadmes = ["src", "provider"].flatMap((folder) => filesIn(folder, "README.md"));
 
 /**
