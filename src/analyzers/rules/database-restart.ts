@@ -22,7 +22,7 @@ export const databaseRestart: BuiltInRule = {
   severity: "error",
   needsPlan: true,
   help:
-    "This rule applies to circuits with two or more hosts. It reports a handler or command that restarts a database on all hosts at the same time. No replica is available during the restart, and a configuration error takes all replicas down. " +
+    "The rule reports a handler or command that restarts a database on all of a circuit's two or more hosts at the same time. No replica is available during the restart, and a configuration error takes all replicas down. " +
     "Add `rollout { batch = 1 }` to the circuit, or use `-limit`. The rule skips a database that the same plan installs, because that database is not in service yet. " +
     'Common database services are recognised automatically. List additional services in the `analyzer` block: `databases = ["ledger"]`.',
   settings: () => ({ databases: optional(nonEmptyStrings) }),

@@ -15,7 +15,7 @@ export const openSudoers: BuiltInRule = {
   description: "Overly permissive sudo rule",
   severity: "warning",
   help:
-    "This check reports sudo rules that allow any command or a shell, either without a password or for every user. It also reports commands in world-writable directories. " +
+    "The rule reports sudo rules that allow any command or a shell, either without a password or for every user. It also reports commands in world-writable directories. " +
     "It checks `sudoers` steps and content that is written to `/etc/sudoers` or `/etc/sudoers.d`. " +
     "The user that Conn3x logs in as usually needs unrestricted sudo access. Add `allow_findings` to the step that grants this access.",
   example: {

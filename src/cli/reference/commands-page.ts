@@ -13,9 +13,9 @@ export function commandsPage(commands: readonly CommandDefinition[], globals: re
   );
   return page(
     "# Commands",
-    "This page lists every command, and describes [the options of `plan` and `apply`](#options-of-plan-and-apply). For the full description of a command, with its arguments and options, read `man conn3x` or pass `-help`:",
+    "This page lists every command, and describes [the options of `plan` and `apply`](#options-of-plan-and-apply). For the details of a command, read `man conn3x` or pass `-help`:",
     codeBlock("sh", "conn3x state mv -help"),
-    "Commands exit with code 0 on success and 1 on error. The help names [any other exit codes](lifecycle.md#exit-statuses). You can write an option with one or two dashes, so `-json` and `--json` are equivalent. All commands accept these options:",
+    "Commands exit with code 0 on success and 1 on error. The help names [any other exit codes](lifecycle.md#exit-statuses). `-json` and `--json` are equivalent, as for every option. All commands accept these options:",
     optionTable(globals),
     ...commands.map(renderCommand),
     "## Options of `plan` and `apply`",

@@ -78,8 +78,8 @@ function indexPage(all: readonly KindReference[]): string {
           firstSentence(kind.schema.description),
         ]),
     ),
-    "[Shared settings and attributes](settings.md) describes those that many kinds have, such as `on_remove` and `revision`. Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
-    "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
+    "Many kinds [share settings and attributes](settings.md), such as `on_remove` and `revision`. Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. [The circuit language](language.md) describes the rest of the syntax.",
+    "[`host.facts`](facts.md) contains information that Conn3x gathers from each host.",
     "[Data sources](data.md) read files, command output and facts from hosts. [Ephemeral resources](ephemeral.md) read secrets from Vault, OpenBao and encrypted files. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
     "See [Rules](rules.md) for the checks that `conn3x lint` and the built-in analyzers perform. For the codes that `conn3x explain` accepts, see [Errors and warnings](errors.md). [Commands](commands.md) lists the commands and their options.",
     "[Ansible modules](ansible-modules.md) lists the steps that each module is translated into.",
@@ -129,9 +129,9 @@ function typeSection(
 const functionsPage = (): string =>
   page(
     "# Provider functions",
-    "These functions work the same way in the embedded engine, in OpenTofu 1.7 or later, and in Terraform 1.8 or later. Relative paths are resolved from the root module's directory.",
-    "`sops`, `age`, `ansible_vault` and their `_base64` variants [decrypt files](../guides/secrets.md). Their results are sensitive in circuit files. In a `.tf` file, wrap the call in `sensitive`, because OpenTofu and Terraform would otherwise show the result in plans.",
-    "`ansible_inventory` and `ssh_config_hosts` return a map of hosts that you can assign to the `hosts` argument of a circuit. You can combine or filter these maps with `merge` and `for` expressions. These hosts can have their own passwords or other login secrets only if they come from a call of `ansible_inventory` with `vault_password`. Otherwise, set one secret for all hosts in the circuit's `ssh` block.",
+    "With an external engine, these functions require OpenTofu 1.7 or Terraform 1.8. Relative paths are resolved from the root module's directory.",
+    "`sops`, `age`, `ansible_vault` and their `_base64` variants [decrypt files](../guides/secrets.md). Their results are sensitive in circuit files. In a `.tf` file, wrap the call in `sensitive`, or plans show the result.",
+    "`ansible_inventory` and `ssh_config_hosts` return a map of hosts that you can assign to the `hosts` argument of a circuit. These hosts can have their own passwords or other login secrets only if they come from a call of `ansible_inventory` with `vault_password`. Otherwise, set one secret for all hosts in the circuit's `ssh` block.",
     ...providerFunctions.flatMap(section),
   );
 

@@ -84,8 +84,8 @@ export function renderKindPages(
   const shared = findShared("block", 6);
   const sharedPage = page(
     "# Shared settings and attributes",
-    "These settings and read-only attributes have the same meaning in many [kinds](README.md#steps-and-handlers). The page of each kind links to those that it has. If that page describes a name itself, its description applies instead.",
-    "Set `when` in the enclosing [`step` block](language.md#the-step-block). The [`ssh`](ssh.md) block configures the connection to the host, and the [`drift`](drift.md) block controls how changes made outside Conn3x are handled. The [`check` and `verify`](lifecycle.md#handlers) blocks of a handler run before and after its action.",
+    "These settings and read-only attributes have the same meaning in many [kinds](README.md#steps-and-handlers). If the page of a kind describes a name itself, that description applies instead.",
+    "Set `when` in the enclosing [`step` block](language.md#the-step-block). The [`check` and `verify`](lifecycle.md#handlers) blocks of a handler run before and after its action.",
     "Unless its page states otherwise, a step of the kind `KIND` compiles to a `conn3x_KIND` resource with the same settings.",
     "A *path role* determines [which users may control a path](kind-api.md#settings-that-hold-a-path-on-the-host).",
     "## Settings and attributes of kinds",
@@ -160,7 +160,7 @@ function renderKindPage(kind: KindReference, shared: SharedEntries, formatRows: 
 
 function describeCompiledResource(kind: KindReference): string {
   if (isFacts(kind))
-    return `You do not need to declare a step to gather facts. If a circuit references ${code("host.facts")}, Conn3x automatically adds a ${code(kind.type)} resource for each host of the circuit. The settings on this page belong to that resource.`;
+    return `If a circuit references ${code("host.facts")}, Conn3x automatically adds a ${code(kind.type)} resource for each host of the circuit. The settings on this page belong to that resource.`;
   // The page of the shared settings describes the usual case.
   if (kind.role !== "action" && kind.compiledAs === undefined) return "";
   return `The compiled resource is a ${code(kind.type)} ${kind.compiledAs ?? "with the same settings"}.`;

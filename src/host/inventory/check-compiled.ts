@@ -22,7 +22,7 @@ export const hashSource = (text: string): string =>
 export const checkCompiled: ProviderFunction = {
   name: "check_compiled",
   description:
-    "Fails if a circuit file was changed, added or deleted after it was compiled. Otherwise, it returns `true`. `conn3x compile` writes the calls of this function, so you do not need to call it yourself.",
+    "Fails if a circuit file was changed, added or deleted after it was compiled. Otherwise, it returns `true`. `conn3x compile` writes the calls of this function.",
   example: `locals {
   is_current = provider::conn3x::check_compiled(path.module, "web.circuit.hcl", "9f86d081...")
 }`,

@@ -34,8 +34,7 @@ const variablesParameter: ProviderFunctionParameter = {
 const optionsParameter: ProviderFunctionParameter = {
   name: "options",
   type: dynamicType,
-  description:
-    "An object with optional attributes. `host` is an object with any of `name`, `address`, `port`, `user`, `groups`, `vars` and `facts`, and provides `inventory_hostname`, `group_names`, the host's variables and `ansible_facts`. `hosts` is a map of such objects, for example `circuit.NAME.hosts` or the result of `ansible_inventory`, and provides `groups` and `hostvars`. `play_hosts` is another such map, and provides `ansible_play_hosts` and further facts for `hostvars`. `search_path` lists the directories from which the template can read files, in addition to its own. `optional` lists the variables that count as not set if they are null. `trim_blocks` and `lstrip_blocks` control whitespace as in Ansible.",
+  description: "An object with the options that the description of `jinja` lists.",
 };
 
 /** The location of the argument of `jinja_value` in error messages. */
@@ -45,7 +44,7 @@ export const jinjaFunctions: readonly ProviderFunction[] = [
   {
     name: "jinja",
     description:
-      "Renders a Jinja template as Ansible's `template` module does, and returns the text. The result is sensitive if any argument contains a sensitive value. In a circuit, use the `template` step, which passes only the values that the template needs.",
+      "Renders a Jinja template as Ansible's `template` module does, and returns the text. The result is sensitive if any argument contains a sensitive value. In a circuit, use the `template` step, which passes only the values that the template needs. The options are:\n\n- `host` is an object with any of `name`, `address`, `port`, `user`, `groups`, `vars` and `facts`. It provides `inventory_hostname`, `group_names`, the host's variables and `ansible_facts`.\n- `hosts` is a map of such objects, for example `circuit.NAME.hosts` or the result of `ansible_inventory`. It provides `groups` and `hostvars`.\n- `play_hosts` is another such map. It provides `ansible_play_hosts` and further facts for `hostvars`.\n- `search_path` lists the directories from which the template can read files, in addition to its own.\n- `optional` lists the variables that count as not set if they are null.\n- `trim_blocks` and `lstrip_blocks` control whitespace as in Ansible.",
     example: `locals {
   motd = provider::conn3x::jinja("\${path.module}/motd.j2", { owner = "operations" })
 }`,

@@ -63,7 +63,7 @@ const algorithms = (keyword: string, purpose: string): AttributeSchema =>
   string({
     optional: true,
     hostEffect: false,
-    description: `The algorithms that are allowed for ${purpose}, in the syntax of \`${keyword}\` in \`ssh_config\`. Use \`a,b\` to replace the default list, \`+a\` to add to it, \`-a\` to remove from it, or \`^a\` to prefer an algorithm. Defaults to OpenSSH's default list, excluding algorithms that use SHA-1. Allowing a weaker algorithm causes a warning.`,
+    description: `The algorithms that are allowed for ${purpose}, in the syntax of \`${keyword}\` in \`ssh_config\`, such as \`a,b\` or \`+a\`. Defaults to OpenSSH's list without SHA-1. Allowing a weaker algorithm causes a warning.`,
     check: (list) =>
       /^(?![-+^]$)[!-+\--~]+(,[!-+\--~]+)*$/.test(list)
         ? undefined
@@ -103,7 +103,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
     sensitive: true,
     hostEffect: false,
     description:
-      "The contents of the private key, in OpenSSH or PEM format. If it is set directly on a resource, it is stored in the state. If it is set in a circuit, it is not stored in the state.",
+      "The contents of the private key, in OpenSSH or PEM format. The state stores it only if it is set directly on a resource, and not in a circuit.",
   }),
   passphrase: string({
     optional: true,
@@ -123,7 +123,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
     optional: true,
     hostEffect: false,
     description:
-      "The path of the SSH user certificate (`…-cert.pub`) on the controller. If this is set, Conn3x uses the `openssh` transport. It also uses that transport if it finds a certificate next to `private_key_file`.",
+      "The path of the SSH user certificate (`…-cert.pub`) on the controller. If set, Conn3x uses the `openssh` transport. It also uses that transport if it finds a certificate next to `private_key_file`.",
   }),
   agent: bool({
     optional: true,
@@ -175,7 +175,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
 /** The schema of a `bastion` block, which configures one jump host. */
 const bastionBlock: BlockSchema = {
   description:
-    "Configures a jump host that Conn3x connects through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` settings. All other settings are inherited from the `ssh` settings, except `password`, `host_key`, the algorithm lists and the settings that turn off host key checking.",
+    "Configures a jump host that Conn3x connects through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file, or else to 22 and the user in the `ssh` settings. All other settings are inherited from the `ssh` settings, except `password`, `host_key`, the algorithm lists and the settings that turn off host key checking.",
   repeated: true,
   oneOf: "jump path",
   hostEffect: false,
@@ -197,7 +197,7 @@ const bastionBlock: BlockSchema = {
  */
 export const sshBlock: BlockSchema = {
   description:
-    "Configures how Conn3x connects and logs in to the host. Omitted settings default to the values in the provider's `ssh` block. In the descriptions of these settings, the term controller refers to the machine that runs Conn3x.",
+    "Configures how Conn3x connects and logs in to the host. Omitted settings default to the values in the provider's `ssh` block. The controller is the machine that runs Conn3x.",
   attributes: {
     address: string({
       optional: true,
@@ -239,7 +239,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        'A program on the controller and its arguments that run a command on the host, such as `["podman", "exec", "-i", "%h"]` or `["chroot", "%h"]`. Conn3x appends `/bin/sh -c` and a script, and does not use SSH. `%h` stands for the address and `%r` for the user. The program must pass on standard input, standard output, standard error and the exit status.',
+        'A program on the controller and its arguments that run a command on the host, such as `["podman", "exec", "-i", "%h"]` or `["chroot", "%h"]`. Conn3x appends `/bin/sh -c` and a script, and does not use SSH. `%h` stands for the address and `%r` for the user. The program must pass on the three standard streams and the exit status.',
       check: ([program]) =>
         program === "" ? "must start with the name of a program" : checkAvailable(program),
     }),
@@ -253,7 +253,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        "The maximum number of times to retry a failed connection. The delay between attempts increases, and retries stop when `connect_timeout` expires. By default, Conn3x retries only if the server closes the connection before the key exchange, as a busy sshd does when it reaches `MaxStartups`. If you set a number, Conn3x also retries refused connections. Set it to 0 to disable retries.",
+        "The maximum number of times to retry a failed connection. The delay between attempts increases, and retries stop when `connect_timeout` expires. By default, Conn3x retries only if the server closes the connection before the key exchange, as a busy sshd does when it reaches `MaxStartups`. A positive number also retries refused connections, and 0 disables retries.",
       check: (count, show) =>
         Number.isInteger(count) && count >= 0
           ? undefined
@@ -269,7 +269,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        "The interval in seconds between keep-alive messages. The connection is considered lost if the host does not respond for four intervals. Defaults to 15, so an unresponsive host is detected within 60 seconds. Set it to 0 to disable keep-alive messages.",
+        "The interval in seconds between keep-alive messages. The connection counts as lost after four intervals without a response. Defaults to 15, and 0 disables the messages.",
       check: checkSeconds,
     }),
     become: bool({

@@ -28,18 +28,18 @@ export const migrationScope = ofType(objectOf({ circuits: listOf(stringType), al
 
 /** The schema of the `drift` block. It is added to every resource type that reads settings back from the host. */
 export const driftBlock: BlockSchema = {
-  description: "Controls how Conn3x handles drift, which is a change made on the host outside of Conn3x.",
+  description: "Controls how Conn3x handles drift, which is a change made on the host outside Conn3x.",
   hostEffect: false,
   attributes: {
     mode: oneOf(["enabled", "warn", "disabled"], {
       optional: true,
       description:
-        "How drift is handled. `enabled` (the default) reverts it, `warn` reports it without reverting it, and `disabled` does not read the host. Neither of the last two creates a deleted object again.",
+        "How drift is handled. `enabled` (the default) reverts it, `warn` reports it without reverting it, and `disabled` does not read the host.",
     }),
     ignore: stringList({
       optional: true,
       description:
-        "The names of externally managed settings. Conn3x sets them when it creates the object, but does not compare or update them afterwards. If the object already exists, they keep their values. A name also covers the other forms of its value, so `content` covers `source` and `secret_content`. A kind without `on_remove`, such as `permissions`, has no object of its own and sets them in its first apply. In a `resource` block, prefer this list to `ignore_changes`, with which an outside edit changes `revision`.",
+        "The names of externally managed settings. Conn3x sets them only when it creates the object, so an existing object keeps its values. A name also covers the other forms of its value, so `content` covers `source` and `secret_content`. A kind without `on_remove`, such as `permissions`, has no object of its own and sets them in its first apply.",
     }),
   },
   blocks: {},
@@ -62,7 +62,7 @@ export function buildHostResourceSchema(
       when: bool({
         optional: true,
         hostEffect: false,
-        description: `Whether to apply the step on this host. If false, the step is skipped and does not read or change the host. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`. A condition that uses a read, such as `stat`, keeps the object by default." : "Changing it from true to false does not affect the host."}`,
+        description: `Whether to apply the step on this host. A skipped step does not read or change the host. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`. A condition that uses a read, such as `stat`, keeps the object by default." : "Changing it from true to false does not affect the host."}`,
       }),
       live_when: bool({
         optional: true,
@@ -186,7 +186,7 @@ export const onRemoveKeepByDefault = (effect: string) =>
     default: "keep",
     optional: true,
     hostEffect: false,
-    description: `The action on the host when the step is removed. With \`delete\`, ${effect}. With \`keep\` (the default), the host is not changed.`,
+    description: `The effect of removing the step. With \`delete\`, ${effect}. The default, \`keep\`, changes nothing.`,
   });
 
 /**

@@ -37,7 +37,7 @@ export const stepTriggers = stringMap({
   optional: true,
   anyCharacter: true,
   description:
-    "A map of arbitrary values, such as `{ config = step.config.revision }`. The step runs again whenever one of the values changes. The `revision` attribute of a step changes whenever that step modifies the host, including when it corrects drift.",
+    "A map of arbitrary values, such as `{ config = step.config.revision }`. The step runs again whenever one of the values changes. A step's `revision` also changes when it corrects drift.",
 });
 
 /**

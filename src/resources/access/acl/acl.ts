@@ -57,7 +57,7 @@ import { type AclSettings, aclSettings } from "./schema.ts";
 export const aclKind = defineStep({
   name: "acl",
   description:
-    "Manages one entry in the access control list (ACL) of a file or directory, as described in acl(5). Other entries are kept. The host needs the package `acl`. The group bits of the file's mode act as the ACL mask. If another step sets `mode` on the same file, the group bits of that mode must include the permissions of this entry. If Conn3x has to widen the mask, it removes the newly unmasked permissions from the other entries, so that no other user or group gains access. Removing the step revokes the permissions that a named entry grants, even if the entry existed before. If such an entry also withholds a permission that the user or group would otherwise have, it stays and only grants less.",
+    "Manages one entry in the access control list (ACL) of a file or directory, as described in acl(5). Other entries are kept. The host needs the package `acl`. The group bits of the file's mode act as the ACL mask. If another step sets `mode` on the same file, its group bits must include the permissions of this entry. If Conn3x has to widen the mask, it removes the newly unmasked permissions from the other entries, so that no other user or group gains access. Removing the step revokes the permissions that a named entry grants, even if the entry existed before. If such an entry also withholds a permission that the user or group would otherwise have, it stays and only grants less.",
   example: `step "read_logs" {
   acl {
     path        = "/var/log/nginx"

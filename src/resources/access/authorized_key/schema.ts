@@ -64,7 +64,7 @@ export const authorizedKeySettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      'The sshd(8) options to apply to every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. If this is set, even to an empty string, the keys in `key` must not have options of their own. Set it whenever the keys come from a file, a variable or another host.',
+      'The sshd(8) options to apply to every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. If set, even to an empty string, the keys in `key` must not have options of their own. Set it whenever the keys come from a file, a variable or another host.',
     check: (text) =>
       optionListPattern.test(text) && !hasControlCharacter(text)
         ? undefined
@@ -74,7 +74,7 @@ export const authorizedKeySettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to apply `options` to a key that is already authorized on the host and was not added by this step. Defaults to `false`, so the step fails instead of changing such a key, unless `exclusive` is set. The default protects administrators from being locked out if `key` comes from an untrusted source, such as another host.",
+      "Whether to apply `options` to a key that is already authorized on the host and was not added by this step. Defaults to `false`, so the step fails instead of changing such a key, unless `exclusive` is set. The default keeps a `key` from an untrusted source, such as another host, from locking out an administrator.",
   }),
   exclusive: bool({
     optional: true,

@@ -73,7 +73,7 @@ import { type CertificateSettings, certificateSettings, contentSettings, keyFile
 export const certificateKind = defineStep({
   name: "certificate",
   description:
-    "Manages an X.509 certificate, which is created with `openssl` on the host. It can be a self-signed certificate, a private certificate authority (CA), a certificate signed by such a CA, or a certificate signing request (CSR). The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer matches its settings, key or CA, is reported as drift and reissued with the same key. To use one CA for many hosts, first create a CSR on each host with `request = true`. Then sign each CSR in a step on the CA's host, with `csr` set to the `pem` attribute of the first step. Finally, write the signed certificate to the original host with a `file` step.",
+    "Manages an X.509 certificate, which is created with `openssl` on the host. It can be a self-signed certificate, a private certificate authority (CA), a certificate signed by such a CA, or a certificate signing request (CSR). The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer matches its settings, key or CA, is reported as drift and reissued with the same key. To use one CA for many hosts, create a CSR on each with `request = true`, pass its `pem` as the `csr` of a step on the CA's host, and write the result back with a `file` step.",
   example: `step "authority" {
   certificate {
     path        = "/etc/ssl/shop/ca.crt"

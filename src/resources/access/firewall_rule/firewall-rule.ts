@@ -69,7 +69,7 @@ const isOpenToAll = ({
 export const firewallRuleKind = defineStep({
   name: "firewall_rule",
   description:
-    'Manages a firewall rule for incoming IPv4 and IPv6 connections. The rule takes effect immediately and persists across reboots. If several rules match a connection, the rule with the narrowest `source` wins, followed by the rule with the narrowest `port`. The order of the steps does not affect precedence. A rule that sets only `action = "deny"` blocks all traffic that no other rule allows. On hosts that use ufw, this default-deny rule also enables the firewall. Place the default-deny step after the other firewall steps. After a change that blocks more traffic, Conn3x tests a new SSH login and rolls the change back if the login fails. If Conn3x loses its connection, a timer on the host performs the rollback. Every plan warns if other rules on the host override the rule, or if a port that Docker or Podman publishes bypasses it.',
+    'Manages a firewall rule for incoming IPv4 and IPv6 connections. The rule takes effect immediately and persists across reboots. Whatever the order of the steps, the matching rule with the narrowest `source` wins, and then the one with the narrowest `port`. A rule that sets only `action = "deny"` blocks all traffic that no other rule allows. With ufw, it also enables the firewall. Place it after the other firewall steps. After a change that blocks more traffic, Conn3x tests a new SSH login and rolls the change back if the login fails. If Conn3x loses its connection, a timer on the host performs the rollback. Every plan warns if other rules on the host override the rule, or if a port that Docker or Podman publishes bypasses it.',
   example: `step "open" {
   for_each = toset(["22", "443"])
   firewall_rule {

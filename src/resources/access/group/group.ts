@@ -116,7 +116,7 @@ const groupFollowUp: FollowUpHooks<GroupSettings, GroupFacts> = {
 
 export const groupKind = defineStep({
   name: "group",
-  description: "Manages a local group. Both shadow-utils and BusyBox hosts are supported.",
+  description: "Manages a local group. It supports shadow-utils and BusyBox.",
   example: `step "operators" {
   group {
     name = "operators"

@@ -54,6 +54,6 @@ export const groupSettings = {
   on_remove: {
     ...onRemoveKeepByDefault("the group is deleted"),
     description:
-      "The action on the host when the step is removed. By default, the group stays, and the listed `members` leave it. With `delete`, the group is deleted. With `keep`, the host is not changed.",
+      "The effect of removing the step. By default, the group stays, and the listed `members` leave it. With `delete`, the group is deleted. With `keep`, the host is not changed.",
   },
 };

@@ -46,7 +46,7 @@ export const sshdSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      'A map of sshd_config(5) keywords to their values. To repeat a keyword, put each value on its own line, as in `Port = "22\\n2222"`. The values `true` and `false` are written as `yes` and `no`. If an earlier line or a `Match` block for every connection, such as `Match all`, overrides one of these values, the plan fails and names that line. A `Match` block for particular users or addresses is treated as an intended exception. sshd combines all lines for `AllowUsers`, `AllowGroups`, `Port` and `ListenAddress`, so every plan warns about a line in another file that adds values to one of these settings.',
+      'A map of sshd_config(5) keywords to their values. To repeat a keyword, put each value on its own line, as in `Port = "22\\n2222"`. The values `true` and `false` are written as `yes` and `no`.',
     check: allOf(rejectNullValues, validateSettings),
     equivalent: (a, b) => isSameSet(normaliseSettings(a), normaliseSettings(b)),
   }),

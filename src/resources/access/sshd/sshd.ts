@@ -50,7 +50,7 @@ const includeSideEffect = `adds "${includeLine}" at the top of ${mainFile}`;
 export const sshdKind = defineStep({
   name: "sshd",
   description:
-    "Manages SSH server settings in a drop-in file in `/etc/ssh/sshd_config.d`. This requires OpenSSH 8.2 or newer. Conn3x validates the settings with `sshd -t`, restarts sshd, and keeps the change only if a new SSH login succeeds. If that login fails, the change is rolled back. A timer on the host performs the rollback if Conn3x can no longer connect. If `Port` changes, the rest of the run connects to the new port.",
+    "Manages SSH server settings in a drop-in file in `/etc/ssh/sshd_config.d`. This requires OpenSSH 8.2 or newer. Conn3x validates the settings with `sshd -t`, restarts sshd, and keeps the change only if a new SSH login succeeds. Otherwise, the change is rolled back, by a timer on the host if Conn3x can no longer connect. If `Port` changes, the rest of the run connects to the new port.",
   example: `step "keys_only" {
   sshd {
     name = "keys-only"

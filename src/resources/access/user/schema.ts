@@ -61,7 +61,7 @@ const ageingDays = (description: string) =>
   number({
     ...observedOptional,
     keepsOnHost: "value",
-    description: `${description} Use \`-1\` to turn this off.`,
+    description: `${description} \`-1\` turns this off.`,
     check: (days) =>
       Number.isInteger(days) && days >= -1 && days <= 99_999
         ? undefined
@@ -151,7 +151,7 @@ export const userSettings = {
     writeOnly: "password_intact",
     keepsOnHost: "value",
     description:
-      "The password hash in crypt(5) format, as printed by `openssl passwd -6`, or `*` for no password. The hash never appears in a plan, the state or the process list. With an external engine, this setting requires OpenTofu or Terraform 1.11 or newer. If omitted, a new user has no password but can log in with an SSH key. To let the user change the password later, set `force_password_change` or list this setting in `drift.ignore`. An account that already exists then keeps its password.",
+      "The password hash in crypt(5) format, as printed by `openssl passwd -6`, or `*` for no password. The hash never appears in a plan, the state or the process list. If omitted, a new user has no password but can log in with an SSH key.",
     check: (hash) =>
       /^(\*|\$\w+(\$[\w./=,+-]*){2,})$/.test(hash)
         ? undefined
@@ -202,10 +202,10 @@ export const userSettings = {
     ...observedOptional,
     isHarmlessEdit: (_, after) => after !== true,
     description:
-      "Whether to create the home directory from `/etc/skel`. For a new user, it defaults to `true` unless `system` is set. When `home` changes, the default is `true` only for a UID from 1000 to 60000 without `system`. With an explicit `true`, the missing home of a local account is drift, unless it is `/nonexistent`. The home gets mode `0700` for an existing account, and in a directory that another user can modify. If an earlier step has created the home only as a parent directory, the user becomes its owner, and its mode and contents stay.",
+      "Whether to create the home directory from `/etc/skel`. For a new user, it defaults to `true` unless `system` is set. When `home` changes, the default is `true` only for a UID from 1000 to 60000 without `system`. With an explicit `true`, the missing home of a local account is drift, unless it is `/nonexistent`.",
   }),
   move_home: behaviourFlag(
-    "Whether to move the existing home directory when `home` changes. On hosts without `usermod`, such as Alpine, the new path must be on the same file system. On hosts with `usermod`, the move fails if the directory contains a mount point. The move always fails if another account uses the directory, or if an untrusted user can replace the old or the new path. Defaults to `false`.",
+    "Whether to move the existing home directory when `home` changes. Defaults to `false`.",
   ),
   remove_home: behaviourFlag(
     "Whether to delete the home directory together with the account. A symbolic link or a directory that the user does not own is kept. The deletion fails if the directory contains a mount point or the home directory of another account. Defaults to `false`.",
@@ -216,6 +216,6 @@ export const userSettings = {
   on_remove: {
     ...onRemoveKeepByDefault("the account is deleted"),
     description:
-      "The action on the host when the step is removed. By default, the account and its files stay, and the user leaves the listed `groups`. If Conn3x created the account and it still has a password or an authorized key, it is also expired and locked until a step declares it again. With `delete`, the account is deleted. With `keep`, the host is not changed.",
+      "The effect of removing the step. By default, the user leaves the listed `groups`, and the account stays with its files. An account that Conn3x created is also expired and locked if it has a password or key, until a step declares it again. `delete` deletes the account, and `keep` changes nothing.",
   },
 };

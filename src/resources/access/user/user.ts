@@ -62,7 +62,7 @@ const getPrivateGroupKey = (name: string) => [`private group:${name}`];
 export const userKind = defineStep({
   name: "user",
   description:
-    "Manages a user account. Both shadow-utils and BusyBox hosts are supported. Settings that you omit keep their current values on the host. For a user that comes from a directory service, only `groups` can be changed. If the step changes the user that Conn3x logs in as, Conn3x logs in again for the later steps.",
+    "Manages a user account. It supports shadow-utils and BusyBox. Settings that you omit keep their current values on the host. For a user that comes from a directory service, only `groups` can be changed. If the step changes the user that Conn3x logs in as, Conn3x logs in again for the later steps.",
   example: `step "alice" {
   user {
     name   = "alice"

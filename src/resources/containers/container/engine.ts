@@ -36,7 +36,7 @@ export const engineSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "The name of the container, network or volume in Podman or Docker.",
+    description: "The name in Podman or Docker.",
     check: (name) =>
       /^[A-Za-z0-9][\w.-]+$/.test(name)
         ? undefined
@@ -48,7 +48,7 @@ export const engineSettings = {
     observed: true,
     identity: true,
     description:
-      "The container engine, either `podman` or `docker`. It runs as the effective user. Defaults to the engine that is installed on the host.",
+      "The container engine, `podman` or `docker`, which runs as the effective user. Defaults to the installed one.",
   }),
 };
 

@@ -158,7 +158,7 @@ export const containerSettings = {
   networks: stringList({
     ...listFlags,
     description:
-      "The networks to connect the container to, or a single network mode: `host`, `none` or `container:NAME`. Defaults to the engine's default network. A change connects and disconnects the existing container. The container is recreated only if it is a quadlet, if the network mode changes, or if it leaves the network on which `options` gives it a fixed address. A `--network-alias` in `options` applies to all networks. Connecting or disconnecting a running container may change its automatically assigned host ports.",
+      "The networks to connect the container to, or a single network mode: `host`, `none` or `container:NAME`. Defaults to the engine's default network. A `--network-alias` in `options` applies to all networks.",
     equivalent: isSameSet,
     check: (names) =>
       names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))

@@ -70,7 +70,7 @@ const networkSettings = {
     inheritsHostValue: true,
     equivalent,
     description:
-      "The subnets of the network in CIDR notation. At least one must be an IPv4 subnet. If this is not set, the engine chooses a subnet.",
+      "The subnets of the network in CIDR notation. At least one must be an IPv4 subnet. If unset, the engine chooses a subnet.",
     check: (subnets) =>
       subnets.every(isSubnet) && subnets.some((subnet) => !subnet.includes(":"))
         ? undefined

@@ -28,7 +28,7 @@ const defaultMessage = "The condition is false.";
 export const assertKind = defineStep({
   name: "assert",
   description:
-    "Checks a condition on each host. If the condition is false, the plan shows a warning and the apply fails at this step on that host. The remaining steps on that host are skipped, but the run continues on other hosts.",
+    "Checks a condition on each host. If it is false, the plan warns, and the apply stops that host at this step. Other hosts continue.",
   example: `step "enough_memory" {
   assert {
     condition = host.facts.memory_mib >= 2048

@@ -50,7 +50,7 @@ export const rebootKind = defineStep({
   inImage: "skip",
   awaitsHost: true,
   description:
-    "Reboots the host and waits until it accepts commands again. The reboot happens when the step is first applied and whenever `triggers` changes. It requires root privileges, so log in as root or set `become`.",
+    "Reboots the host and waits until it accepts commands again. The reboot happens when the step is first applied and whenever `triggers` changes. It requires root privileges.",
   example: `step "kernel" {
   package {
     name = "linux-image-amd64"

@@ -19,7 +19,7 @@ export const rebootSettings = {
   timeout: number({
     optional: true,
     hostEffect: false,
-    description: `The number of seconds to wait for the host to finish rebooting before the step fails. Defaults to ${defaultTimeout}.`,
+    description: `The number of seconds to wait for the host to finish rebooting. Defaults to ${defaultTimeout}.`,
     check: (value) => (value > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
   boot_id: string({

@@ -114,7 +114,7 @@ export const waitConditionSettings = {
     default: "present",
     optional: true,
     description:
-      "The state to wait for: `present` (the default) or `absent`. With `absent`, the step waits until the port is closed, the path no longer exists, the command fails, or the URL no longer returns a status in `http_status`.",
+      "The state to wait for: `present` (the default) or `absent`. `absent` waits until the port is closed, the path is gone, the command fails, or the URL returns a status outside `http_status`.",
   }),
   timeout: secondsSetting(waitDefaults.timeout, "The number of seconds to wait before the step fails."),
   interval: secondsSetting(waitDefaults.interval, "The number of seconds between checks."),

@@ -48,7 +48,7 @@ export const factsQuery: FactQuery<PartialValues<FactsSettings>, null, unknown> 
 const factsStep = defineStep({
   name: "facts",
   description:
-    "Gathers facts about a host without modifying it. Every refresh reads the facts again. If the host is unreachable, the stored facts are kept. If the host returns a malformed name, version or address, Conn3x replaces the value with an empty string, or omits the value if it is part of a list. To define your own facts, use the `custom_facts` step.",
+    "Gathers facts about a host without modifying it. Every refresh reads the facts again. If the host is unreachable, the stored facts are kept. A malformed name, version or address becomes an empty string, or is omitted from its list. To define your own facts, use the `custom_facts` step.",
   example: `step "web" {
   package {
     name = host.facts.os.family == "rhel" ? "httpd" : "apache2"

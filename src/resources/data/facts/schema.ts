@@ -44,7 +44,7 @@ export const factsSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether changeable facts, such as `hostname`, `addresses` and `mounts`, have known values in the first plan for a host instead of being known only after apply. That matters when you run OpenTofu or Terraform directly. With every engine, it also overrides `after_waits`. It must be true to use these facts in `for_each`, and Conn3x enables it automatically for a circuit that does so. If one of these facts changes between the plan and the apply, the apply stops and you must run it again. Defaults to `false`.",
+      "Whether changeable facts, such as `hostname`, `addresses` and `mounts`, are known in the first plan for a host, even in a direct run of OpenTofu or Terraform. It overrides `after_waits`. Conn3x enables it for a circuit that uses these facts in `for_each`. If one changes before the apply, the apply stops and you must run it again. Defaults to `false`.",
   }),
   after_waits: bool({
     optional: true,

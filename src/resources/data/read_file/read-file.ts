@@ -34,7 +34,7 @@ export const readFileSettings = {
   sensitive: bool({
     optional: true,
     description:
-      "Whether the content is secret. It is then available only as `sensitive_content` and `sensitive_content_base64`, and is hidden in all output together with the values derived from it. It is still stored in the state. It defaults to `false`, but is required for a file that not all users of the host can read, unless the file has only public keys and certificates.",
+      "Whether the content is secret. It is then available only as `sensitive_content` and `sensitive_content_base64`, and is hidden in all output together with the values derived from it. It is still stored in the state. It defaults to `false`, but is required for a file that is not world-readable, unless the file has only public keys and certificates.",
   }),
   ...readSettings,
   exists: bool({

@@ -44,7 +44,7 @@ const statSettings = {
   checksum: bool({
     optional: true,
     description:
-      "Whether to compute `sha256`. An untrusted user's link is then followed only to a place that the user can replace anyway. The file is hashed whatever its size, so a user who can write to it can delay a plan with a huge sparse file. Defaults to `false`.",
+      "Whether to compute `sha256`. An untrusted user's link is then followed only to a place that the user can replace anyway. A user who can write to the file can delay its hashing with a huge sparse file. Defaults to `false`.",
   }),
   ...readSettings,
   exists: flag("Whether the path exists. If it does not, the other results except `real_path` are null."),

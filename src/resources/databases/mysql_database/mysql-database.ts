@@ -81,10 +81,10 @@ const databaseSettings = {
     check: mysqlNameValidator(64),
   }),
   character_set: charsetSetting(
-    "The default character set for new tables, such as `utf8mb4`. Existing tables are not converted. If omitted, the server chooses the character set.",
+    "The default character set for new tables, such as `utf8mb4`. Existing tables are not converted. If omitted, the server chooses it.",
   ),
   collation: charsetSetting(
-    "The default collation for new tables, such as `utf8mb4_unicode_ci`. If omitted, the server chooses the collation.",
+    "The default collation for new tables, such as `utf8mb4_unicode_ci`. If omitted, the server chooses it.",
   ),
   state: droppableState(
     "the database is dropped with all of its data, even if Conn3x did not create it. System databases cannot be dropped.",

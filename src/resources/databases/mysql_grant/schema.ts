@@ -19,7 +19,7 @@ export const grantSettings = {
     required: true,
     identity: true,
     description:
-      "The name of the database, or `*` for the whole server. An `_` matches only itself. However, if `table` is omitted and the name contains `%` or a backslash, it is a pattern as in `GRANT`, where `_` and `%` are wildcards unless they are escaped. If the account already has a grant in which `_` is a wildcard, the step warns about it. The step manages that grant unless an escaped one also exists.",
+      "The name of the database, or `*` for the whole server. An `_` matches only itself. However, if `table` is omitted and the name contains `%` or a backslash, it is a pattern as in `GRANT`, where `_` and `%` are wildcards unless they are escaped.",
     check: mysqlNameValidator(64),
   }),
   table: string({
@@ -35,6 +35,6 @@ export const grantSettings = {
   on_remove: {
     ...onRemove,
     description:
-      "The action on the host when the step is removed: `delete` or `keep`. By default, the privileges are revoked, even if they were adopted. A destroy keeps adopted privileges.",
+      "The effect of removing the step: `delete` or `keep`. By default, the privileges are revoked, even if they were adopted. A destroy keeps adopted privileges.",
   },
 };

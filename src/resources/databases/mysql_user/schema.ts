@@ -19,9 +19,7 @@ export const accountSettings = {
     check: (name) => (name === "" ? undefined : mysqlNameValidator(128)(name)),
   }),
   host: accountHost,
-  ...passwordSettings(
-    "The password of the account. On MariaDB, Conn3x sends a hash instead of the password if `plugin` is `mysql_native_password` or `ed25519`. With other plugins, or if the server's password validation requires it, the password is sent in plain text. The plan then warns that the server may log it.",
-  ),
+  ...passwordSettings("The password of the account."),
   plugin: string({
     ...serverDefaultFlags,
     description:
@@ -44,6 +42,6 @@ export const accountSettings = {
   on_remove: {
     ...onRemoveKeepByDefault("the account is dropped"),
     description:
-      "The action on the host when the step is removed. By default, the account stays, and is locked if Conn3x created it and does not connect with it. Conn3x adds 2,000,000,000 to its `MAX_CONNECTIONS_PER_HOUR` as a mark, so that a later step unlocks it. A step that creates the same name for another `host` drops it, unless it is the definer of a view, trigger, routine or event. Open sessions continue. With `keep`, the host is not changed. With `delete`, the account is dropped.",
+      "The effect of removing the step. By default, the account stays, and is locked if Conn3x created it and does not connect with it. Open sessions continue. With `keep`, the host is not changed. With `delete`, the account is dropped.",
   },
 };

@@ -77,7 +77,7 @@ export const postgresqlDatabaseKind = definePostgresqlStep({
   name: "postgresql_database",
   inImage: "refuse",
   description:
-    "Manages a PostgreSQL database. Conn3x never drops a database in order to change it. The step therefore fails if the database already exists with a different encoding or locale.",
+    "Manages a PostgreSQL database. The step fails if the database exists with a different encoding or locale, because Conn3x never drops a database to change it.",
   example: `step "shop_database" {
   postgresql_database {
     name       = "shop"

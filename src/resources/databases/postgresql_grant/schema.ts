@@ -36,7 +36,7 @@ export const grantSettings = {
     required: true,
     identity: true,
     description:
-      "The type of object that the privileges apply to. Use `database`, `schema`, `table` or `sequence` for a single object. Use `all_tables`, `all_sequences` or `all_functions` for all existing objects of that type in the schema. With these values, a new object that lacks the privileges is reported as drift. Use `future_tables`, `future_sequences` or `future_functions` to set default privileges. If a database-wide default grants more than `privileges`, such as the built-in `EXECUTE` for `PUBLIC`, it is replaced with a default in each other existing schema. Views are treated as tables.",
+      "The type of object that the privileges apply to. Use `database`, `schema`, `table` or `sequence` for a single object. Use `all_tables`, `all_sequences` or `all_functions` for all existing objects of that type in the schema. Use `future_tables`, `future_sequences` or `future_functions` to set default privileges. Views are treated as tables.",
   }),
   schema: string({
     ...name,
@@ -70,7 +70,7 @@ export const grantSettings = {
   on_remove: {
     ...onRemove,
     description:
-      "The action on the host when the step is removed: `delete` or `keep`. By default, the privileges are revoked, even if they were adopted. An adopted grant to `PUBLIC` keeps the privileges that PostgreSQL gives to `PUBLIC` by default. A destroy keeps adopted privileges.",
+      "The effect of removing the step: `delete` or `keep`. By default, the privileges are revoked, even if they were adopted. An adopted grant to `PUBLIC` keeps the privileges that PostgreSQL gives to `PUBLIC` by default. A destroy keeps adopted privileges.",
   },
 };
 

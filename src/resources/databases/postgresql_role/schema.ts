@@ -110,6 +110,6 @@ export const roleSettings = {
   on_remove: {
     ...onRemoveKeepByDefault("the role is dropped"),
     description:
-      "The action on the host when the step is removed. By default, the role stays and leaves the roles in `member_of`. If Conn3x created the role and does not connect with it, the role also loses its login and all other memberships. Its comment records that, so that a later step restores the login. Open sessions continue. With `keep`, the host is not changed. With `delete`, the role is dropped, which fails if it still owns any objects.",
+      "The effect of removing the step. By default, the role stays and leaves the roles in `member_of`. If Conn3x created the role and does not connect with it, the role also loses its login and all other memberships. With `keep`, the host is not changed. With `delete`, the role is dropped.",
   },
 };

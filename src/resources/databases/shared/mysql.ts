@@ -10,7 +10,7 @@ import { loginSettings, nameValidator } from "./settings.ts";
 
 export const mysqlLogin = loginSettings({
   host: "The address of the database server as seen from the host, or the path of its Unix socket. Defaults to the local socket.",
-  user: "The database account to log in as. Defaults to the account in `~/.my.cnf` on the host. If that file does not specify an account, Conn3x uses the name of the operating system user that runs the step, such as `root` with `become`.",
+  user: "The database account to log in as. Defaults to the account in `~/.my.cnf` on the host, or else to the name of the effective user.",
 });
 
 export const quoteIdentifier = (name: string): string => `\`${name.replaceAll("`", "``")}\``;

@@ -23,7 +23,7 @@ export const privilegeSettings = {
     required: true,
     observed: true,
     description:
-      'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them. Privileges on individual columns are not managed. A step for a table warns about those that exceed this list. Every plan also warns about further privileges that the grantee has through `PUBLIC` or another role.',
+      'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them. Privileges on individual columns are not managed. Plans warn about further privileges on the columns of a named table, and about those that come through `PUBLIC` or another role.',
     equivalent: (a, b) => isSameSet(a.map(normalisePrivilege), b.map(normalisePrivilege)),
     // Privileges are inserted into SQL without quoting, so they must be plain words.
     check: (privileges) =>

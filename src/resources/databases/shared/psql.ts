@@ -11,7 +11,7 @@ import {
 
 export const postgresqlLogin = loginSettings({
   host: "The address of the database server as seen from the host, or the directory that contains its Unix socket. Defaults to the local socket.",
-  user: "The role to log in as. If this is omitted and the step runs as root (for example with `become`), `psql` runs as the operating system user `postgres`. In all other cases, `psql` runs as the same user as the step.",
+  user: "The role to log in as. If omitted in a step that runs as root, `psql` runs as the operating system user `postgres`. Otherwise, it runs as the effective user.",
 });
 
 /**

@@ -38,7 +38,7 @@ export const blockSettings = {
   marker: string({
     optional: true,
     default: defaultMarker,
-    description: `The template for the marker lines around the block. It should be a comment in the file's syntax. \`{mark}\` is replaced with \`BEGIN\` or \`END\`, and \`{name}\` with the name of the block. Changing it forces replacement. Defaults to \`${defaultMarker}\`. To adopt a block that Ansible wrote, use \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\`.`,
+    description: `The template for the marker lines, which should be a comment in the file's syntax. \`{mark}\` is replaced with \`BEGIN\` or \`END\`, and \`{name}\` with the name of the block. Changing it forces replacement. Defaults to \`${defaultMarker}\`. To adopt a block that Ansible wrote, use \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\`.`,
     check: (marker) =>
       marker.includes("{mark}") && marker.includes("{name}") && !/[\r\n]/.test(marker)
         ? undefined

@@ -28,7 +28,7 @@ export const hostsEntrySettings = {
     observed: true,
     equivalent: haveEquivalentItems,
     description:
-      "The complete list of IPv4 and IPv6 addresses for the name. Each address is written on its own line, and the name is removed from lines with any other address. This setting is required unless `state` is `absent`.",
+      "The complete list of IPv4 and IPv6 addresses for the name. Each address is written on its own line, and the name is removed from lines with any other address. It is required unless `state` is `absent`.",
     check(addresses, show) {
       if (addresses.length === 0) return 'must not be empty. To remove the name, set state = "absent"';
       const bad = addresses.find((address) => isIP(address) === 0);
@@ -43,7 +43,7 @@ export const hostsEntrySettings = {
     equivalent: haveEquivalentItems,
     keepsOnHost: "value",
     description:
-      "The complete list of aliases to write after the host name in `/etc/hosts`. The plan warns if another line, such as Debian's line for `127.0.1.1`, gives an alias a different address. A line can have at most 500 bytes, so give further names their own steps. If this setting is omitted, the first apply leaves existing aliases at their current addresses. After that, the aliases on the lines of the name are moved and removed together with it. They stay if another step declares one of them as its `name`, or if the step is removed with `on_remove` set to `delete`.",
+      "The complete list of aliases to write after the host name in `/etc/hosts`. The plan warns if another line, such as Debian's line for `127.0.1.1`, gives an alias a different address. A line can have at most 500 bytes, so give further names their own steps.",
     check: (names, show) => names.map((name) => checkHostName(name, show)).find(Boolean),
   }),
   state: partPresence(),

@@ -41,7 +41,7 @@ export const iniSettings = {
     optional: true,
     identity: true,
     description:
-      "The name of the section, which is created if it does not exist. If this setting is omitted, the key is placed before the first section. PHP ignores all section headers except `[PATH=…]` and `[HOST=…]`, so in its configuration files an existing key is found in any other section. This does not apply to `extension` and `zend_extension`, which can be repeated.",
+      "The name of the section, which is created if it does not exist. Without it, the key is placed before the first section. PHP ignores all section headers except `[PATH=…]` and `[HOST=…]`, so in its configuration files an existing key is found in any other section. This does not apply to `extension` and `zend_extension`, which can be repeated.",
     check: checkSectionName,
   }),
   section_with: string({
@@ -49,7 +49,7 @@ export const iniSettings = {
     identity: true,
     outsideResourceIdentity: true,
     description:
-      "Selects the section that has this entry, such as `Destination=10.1.0.0/16`, among sections with the same name. If there is none, a section with this entry is added. Removing the entry's own key removes the whole section. You need this setting if a file of systemd-networkd or WireGuard repeats a section such as `[Route]` or `[Peer]`, because each is a separate record. In other files, sections with the same name count as one.",
+      "Selects the section that has this entry, such as `Destination=10.1.0.0/16`, among sections with the same name. If there is none, a section with this entry is added. Removing the entry's own key removes the whole section. You need it for the repeated sections of systemd-networkd and WireGuard, such as `[Route]` and `[Peer]`.",
     check: (text) =>
       /^[^#;[=\s][^=]*=\s*\S/.test(text) ? checkValue(text) : 'must have the form "KEY=VALUE"',
   }),
@@ -66,7 +66,7 @@ export const iniSettings = {
     observed: true,
     oneOf: "value",
     description:
-      "The value exactly as it should appear in the file, including any quotes. Duplicate occurrences of the key are removed. Some programs split long lines when they read the file, so Conn3x limits the line length. The limit is 4000 bytes in MySQL option files and 900 bytes in `login.defs`.",
+      "The value exactly as it should appear in the file, including any quotes. Duplicate occurrences of the key are removed. A line can have 4000 bytes in MySQL option files and 900 in `login.defs`, because their programs split longer ones.",
     check: checkValue,
   }),
   secret_value: string({ ...secretForm("value"), check: checkValue }),

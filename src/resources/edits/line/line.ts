@@ -59,7 +59,7 @@ import { type LineSettings, lineSettings } from "./schema.ts";
 export const lineKind = defineStep({
   name: "line",
   description:
-    "Manages a single line in a text file. The rest of the file is preserved byte for byte. Regular expressions use RE2 syntax, like the `regex` function, and are matched against each line without its line ending. A leading `(?i)` makes a pattern case-insensitive. RE2 does not support lookaround, and it matches in linear time. In `sshd_config` and its drop-ins, a new option is refused if it would land in a `Match` block, unless it is indented or a pattern selects that block. The import ID is `PATH:REGEXP`.",
+    "Manages a single line in a text file. The rest of the file is preserved byte for byte. Regular expressions use RE2 syntax, like the `regex` function, and are matched against each line without its line ending. A leading `(?i)` makes a pattern case-insensitive. RE2 does not support lookaround. In `sshd_config` and its drop-ins, a new option is refused if it would land in a `Match` block, unless it is indented or a pattern selects that block. The import ID is `PATH:REGEXP`.",
   example: `step "forwarding" {
   line {
     path   = "/etc/sysctl.conf"

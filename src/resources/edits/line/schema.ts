@@ -37,14 +37,14 @@ export const lineSettings = {
   secret_line: string({
     ...secretForm(
       "line",
-      "It requires a `regexp` that matches the line without containing the secret, such as `^DB_PASSWORD=`. Changing that pattern forces replacement. ",
+      " It requires a `regexp` that matches the line without containing the secret, such as `^DB_PASSWORD=`. Changing that pattern forces replacement.",
     ),
     check: checkSingleLine,
   }),
   regexp: string({
     optional: true,
     description:
-      'A regular expression that identifies the line. The last matching line is replaced with `line`, or every matching line if the pattern does not match `line` itself. With `state = "absent"`, all matching lines are removed, and the plan lists them. The pattern must not match every possible line, and Conn3x warns if it does not match `line` itself. If the pattern is omitted or no line matches, Conn3x searches for the exact text of `line` and inserts it if it is missing. Changing both `line` and the pattern forces replacement if the new pattern does not match the previous line.',
+      'A regular expression that identifies the line. The last matching line is replaced with `line`, or every matching line if the pattern does not match `line` itself. With `state = "absent"`, all matching lines are removed, and the plan lists them. Without a match, Conn3x searches for the exact text of `line`.',
     check: checkRegexp,
   }),
   backrefs: bool({

@@ -75,7 +75,7 @@ const valueSettings = {
     oneOf: "value",
     equivalent: isDeepStrictEqual,
     description:
-      'The value, which can be a string, number, boolean, list or object. The type matters, so `80` and `"80"` are different values. Integers are exact, and fractions are rounded to 64-bit floating-point numbers, which keep at least 15 significant digits. An object replaces the existing object as a whole, which removes any other keys from it. This setting or `secret_value` is required unless `state` is `absent`.',
+      'The value, which can be a string, number, boolean, list or object. The type matters, so `80` and `"80"` are different values. Integers are exact, and fractions are rounded to 64-bit floating-point numbers, which keep at least 15 significant digits. An object replaces the existing one as a whole. This setting or `secret_value` is required unless `state` is `absent`.',
   }),
   secret_value: dynamic(secretForm("value")),
   state: partPresence(),

@@ -82,7 +82,7 @@ const entryQuery: FactQuery<ExistingFileOrNull, LinkQueryKey, { readonly path: s
 export const absentKind = defineStep({
   name: "absent",
   description:
-    "Ensures that a path does not exist, for example the default site that a package installs. A file, link or empty directory at the path is deleted, and is deleted again if it reappears. The target of a link is never deleted. Wildcards are not expanded. Removing the step does not restore the deleted object. To delete an object that another step created, remove that step instead of adding an `absent` step.",
+    "Ensures that a path does not exist, for example the default site that a package installs. A file, link or empty directory at the path is deleted, and is deleted again if it reappears. The target of a link is never deleted. Wildcards are not expanded. Removing the step does not restore the deleted object. To delete an object that another step created, remove that step instead.",
   example: `step "default_site" {
   absent {
     path = "/etc/nginx/sites-enabled/default"

@@ -91,7 +91,7 @@ const directoryQuery: FactQuery<DirectoryFacts, PathQueryKey, Planned<DirectoryS
 export const directoryKind = defineStep({
   name: "directory",
   description:
-    "Manages a directory. Missing parent directories are created with mode `0755`. If they are created inside a user's directory, that user owns them. When the step is removed, the directory is deleted only if it is empty. Set `on_remove` to `delete` to delete its contents as well. Nothing is deleted if a file system is mounted at or below the path.",
+    "Manages a directory. Missing parent directories are created with mode `0755`. Inside a user's directory, that user owns them. When the step is removed, the directory is deleted only if it is empty. Set `on_remove` to `delete` to delete its contents as well. Nothing is deleted if a file system is mounted at or below the path.",
   example: `step "site" {
   directory {
     path  = "/srv/site"

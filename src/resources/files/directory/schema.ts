@@ -39,13 +39,13 @@ export const directorySettings = {
     optional: true,
     observed: true,
     description:
-      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. A mode such as `a=,u=rwX,go=rX` removes the execute bits of files. A file that changes loses its setuid and setgid bits, and a new owner or group also clears its capabilities. The plan warns about these files, but detects capabilities only if `getcap` is installed. Symbolic links are not followed. Conn3x skips mount points, entries in `keep`, and paths that other steps manage, including their backups, but not files that a step such as `line` edits without `create`. It also skips the contents of a subdirectory whose own step sets `recurse`. With `resource` blocks in `.tf` files, list the paths of the other resources in `keep`. To prevent users from gaining access to protected files, the step fails if it finds a file of root or the login that a user could have moved into the directory without having permission to read it. Defaults to `false`.",
+      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files become executable only if they already have an execute bit, which a mode such as `a=,u=rwX,go=rX` removes. Defaults to `false`.",
   }),
   purge: bool({
     default: false,
     optional: true,
     description:
-      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved. Paths that other steps manage on this host, and the backups of those paths, are also preserved if both steps belong to circuits in the same configuration directory. This does not apply to `resource` blocks in `.tf` files. To preserve their paths or any other entries, add them to `keep`. Defaults to `false`.",
+      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Defaults to `false`.",
   }),
   keep: stringList({
     optional: true,
@@ -74,14 +74,14 @@ export const directorySettings = {
     observed: true,
     follows: ["recurse"],
     description:
-      "The entries whose owner, group or mode `recurse` will change, relative to the directory. The list is limited to 1,000 entries, followed by a count of the rest. It is empty after an apply.",
+      "The entries whose owner, group or mode `recurse` will change, relative to the directory. After 1,000 entries, the rest are only counted. It is empty after an apply.",
   }),
   extra: stringList({
     computed: true,
     observed: true,
     follows: ["purge"],
     description:
-      "The entries that `purge` will remove, relative to the directory. The list is limited to 1,000 entries, followed by a count of the rest. It is empty after an apply.",
+      "The entries that `purge` will remove, relative to the directory. After 1,000 entries, the rest are only counted. It is empty after an apply.",
   }),
   on_remove: onRemove,
 };

@@ -64,7 +64,7 @@ import { pinAdoptedMetadata, resetReplacedMetadata, warnOfAdoptedFile } from "./
 export const fileKind = defineStep({
   name: "file",
   description:
-    "Manages a regular file and its content. Missing parent directories are created with mode `0755`. If they are created inside a user's directory, that user owns them.",
+    "Manages a regular file and its content. Missing parent directories are created with mode `0755`. Inside a user's directory, that user owns them.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"

@@ -35,7 +35,7 @@ export const fileSettings = {
     // differ. The same applies to `content_base64` and `source`.
     hostEffect: false,
     description:
-      'The content of the file as a string. Exactly one of `content`, `content_base64`, `source` and `secret_content` is required. To allow outside edits, set `drift { ignore = ["content"] }`. In a `resource` block, `ignore_changes = [content]` alone also keeps an edit, but changes `revision` and runs the handlers, because the provider receives the edited content as a new configuration.',
+      'The content of the file as a string. Exactly one of `content`, `content_base64`, `source` and `secret_content` is required. To allow outside edits, set `drift { ignore = ["content"] }`. In a `resource` block, `ignore_changes = [content]` also keeps an edit, but runs the handlers, because the provider receives the edit as a new configuration.',
   }),
   content_base64: string({
     optional: true,
@@ -52,7 +52,7 @@ export const fileSettings = {
     oneOf: "body",
     hostEffect: false,
     description:
-      "The path of a file to copy from the controller, which is the machine that runs Conn3x. A literal relative path starts in the directory of its module, and a computed one in that of the root module. Only the hash of the content is stored in the state. The file on the host is therefore hashed whatever its size, and a user who can write to it can delay a plan with a huge sparse file.",
+      "The path of a file to copy from the controller. A literal relative path starts in its module's directory, and a computed one in the root module's. Only the hash of the content is stored in the state.",
     check: (path) => (path === "" ? "must be the path of a file" : undefined),
   }),
   secret_content: string({
@@ -63,7 +63,7 @@ export const fileSettings = {
     twin: "sha256",
     oneOf: "body",
     description:
-      "The content of the file as a write-only string. It is never stored in the state, and `sha256` is null. The value can be ephemeral. Unless `mode` is set, a new file gets `0600` instead of `0644`. Conn3x detects changes using a salted scrypt hash. With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.",
+      "The content of the file as a write-only string. The value can be ephemeral. The state stores only a salted scrypt hash of it, and `sha256` is null. Unless `mode` is set, a new file gets `0600` instead of `0644`.",
   }),
   secret_encoding: oneOf(["text", "base64"], {
     optional: true,
@@ -108,7 +108,7 @@ export const fileSettings = {
     observed: true,
     follows: ["secret_content"],
     description:
-      "Whether the file still contains the `secret_content` that Conn3x wrote. It is false if the content was changed outside Conn3x, and null if `secret_content` is not set.",
+      "Whether the file still contains the `secret_content` that Conn3x wrote. It is null if `secret_content` is not set.",
   }),
   later_edits: laterEdits,
   on_remove: onRemove,

@@ -36,7 +36,7 @@ export const fragmentsSettings = {
     optional: true,
     inheritsHostValue: true,
     description:
-      "The absolute path of a directory on the host that contains additional parts. Conn3x only reads these parts and never stores them. It skips subdirectories, hidden files, and backups left by editors and package managers, such as `*~`, `*.bak`, `*.dpkg-*` and `*.rpmnew`. The step fails if an untrusted user can modify this directory or a part. The owners of the assembled file and of its directory count as trusted.",
+      "The absolute path of a directory on the host that contains additional parts. Conn3x only reads these parts and never stores them. It skips subdirectories, hidden files, and backups left by editors and package managers, such as `*~`, `*.bak`, `*.dpkg-*` and `*.rpmnew`.",
     check: absolutePath().check!,
   }),
   pattern: string({
@@ -55,7 +55,7 @@ export const fragmentsSettings = {
   triggers: stringMap({
     optional: true,
     description:
-      "A map with the `revision` attribute of each step that writes a part to `directory`, such as `{ site = step.site.revision }`. That attribute changes whenever its step changes the host. With these triggers, the file is reassembled in the same run that changes a part. Without them, it is reassembled in the next run.",
+      "A map with the `revision` attribute of each step that writes a part to `directory`, such as `{ site = step.site.revision }`. The file is then reassembled in the run that changes a part, instead of the next one.",
   }),
   mode: fileMode("0644"),
   owner,

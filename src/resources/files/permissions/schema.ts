@@ -55,7 +55,7 @@ export const permissionsSettings = {
     observed: true,
     keepsOnHost: "value",
     description:
-      "The permissions, either as an octal mode such as `0640` or as a symbolic chmod(1) mode such as `go-w`, `u-s` or `u=rwX,g=rX,o=`. Write `a+x` instead of `+x`, which depends on the umask. If this setting is omitted, the mode is left unchanged.",
+      "The permissions, either as an octal mode such as `0640` or as a symbolic chmod(1) mode such as `go-w`, `u-s` or `u=rwX,g=rX,o=`. Write `a+x` instead of `+x`, which depends on the umask. If omitted, the mode is left unchanged.",
     check: checkMode,
     equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
     fits: areCompatibleModes,
@@ -64,15 +64,13 @@ export const permissionsSettings = {
     ...owner,
     computed: false,
     keepsOnHost: "value" as const,
-    description:
-      "The name or numeric ID of the owner. If this setting is omitted, the owner is left unchanged.",
+    description: "The name or numeric ID of the owner. If omitted, the owner is left unchanged.",
   },
   group: {
     ...group,
     computed: false,
     keepsOnHost: "value" as const,
-    description:
-      "The name or numeric ID of the group. If this setting is omitted, the group is left unchanged.",
+    description: "The name or numeric ID of the group. If omitted, the group is left unchanged.",
   },
   ignore_missing: bool({
     optional: true,

@@ -37,7 +37,7 @@ export const templateStep: KindReference = {
       source: string({
         required: true,
         description:
-          "The path of the template on the controller. A file whose name ends in `.j2` is a Jinja template, as in Ansible. Other files use the syntax of `templatefile`. A literal relative path starts in the directory of its module, and a computed one in that of the root module.",
+          "The path of the template on the controller. A file whose name ends in `.j2` is a Jinja template, as in Ansible. Other files use the syntax of `templatefile`. A literal relative path starts in its module's directory, and a computed one in the root module's.",
       }),
       vars: dynamic({
         optional: true,
@@ -66,7 +66,7 @@ export const templateStep: KindReference = {
       uses: stringList({
         optional: true,
         description:
-          "The names of further variables and facts that a Jinja template reads indirectly, such as through a computed key of `hostvars`. An error tells you when to add a name. The value must be a literal.",
+          "The names of further variables and facts that a Jinja template reads indirectly, such as through a computed key of `hostvars`. An error reports a missing name. The value must be a literal.",
       }),
       trim_blocks: bool({
         optional: true,

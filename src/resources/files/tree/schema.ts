@@ -34,7 +34,7 @@ export const treeSettings = {
     inheritsHostValue: true,
     hostEffect: false,
     description:
-      "The directory on the controller whose contents are copied. A trailing slash makes no difference. A literal relative path starts in the directory of its module, and a computed one in that of the root module.",
+      "The directory on the controller whose contents are copied. A trailing slash makes no difference. A literal relative path starts in its module's directory, and a computed one in the root module's.",
     check: (path) => (path === "" ? "must be the path of a directory" : undefined),
   }),
   exclude: stringList({
@@ -52,7 +52,7 @@ export const treeSettings = {
   directory_mode: string({
     ...manifestSettingOptions,
     description:
-      "The permissions of directories, in octal or as a symbolic mode such as `u=rwX,g=rX,o=`. If this setting is omitted, new directories are created with mode `0755` and existing directories keep their mode.",
+      "The permissions of directories, in octal or as a symbolic mode such as `u=rwX,g=rX,o=`. If omitted, new directories are created with mode `0755` and existing directories keep their mode.",
     check: fileMode("0755").check!,
   }),
   owner: string({

@@ -14,7 +14,7 @@ export const validate = string({
   optional: true,
   hostEffect: false,
   description:
-    "A command that validates the new file before it replaces the old one, such as `visudo -cf %s`. `%s` is replaced with the quoted path of the new file, and `%%` with a percent sign. If the command fails, the old file is kept and the apply fails. If the content comes from a file on the host that an untrusted user can change, the command runs as the owner of the new file, and the step is refused if that is root or the login. Otherwise, it runs as the effective user, before other users can write to the file. In a directory that they can modify, it then receives a copy elsewhere, so relative includes are not found. Conn3x does not check the files that the content includes.",
+    "A command that validates the new file before it replaces the old one, such as `visudo -cf %s`. `%s` is replaced with the quoted path of the new file, and `%%` with a percent sign. If the command fails, the old file is kept and the apply fails.",
   check: (command) => {
     const unescaped = command.replaceAll("%%", "");
     if (!unescaped.includes("%s")) return "must contain %s as a placeholder for the path of the new file";

@@ -30,8 +30,7 @@ export const readSettings = {
   }),
   outdated: bool({
     computed: true,
-    description:
-      "Whether the apply found another result than the plan. It can only be true with `known_in_plan`.",
+    description: "Whether the apply found another result than the plan, despite `known_in_plan`.",
   }),
 };
 

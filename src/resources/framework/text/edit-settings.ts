@@ -78,11 +78,11 @@ const anchor = (word: "EOF" | "BOF", description: string) =>
 export const anchorSettings = (noun: "line" | "block") => ({
   insert_after: anchor(
     "EOF",
-    `A regular expression that positions a new ${noun} after the last matching line, or after the END marker if that line is in a marked block. If no line matches, the ${noun} is added at the end of the file with a warning. The special value \`EOF\` (the default) means the end of the file.`,
+    `A regular expression that positions a new ${noun} after the last matching line, or after the END marker if that line is in a marked block. If no line matches, the ${noun} is added at the end of the file with a warning. \`EOF\` (the default) means the end of the file.`,
   ),
   insert_before: anchor(
     "BOF",
-    `A regular expression that positions a new ${noun} before the first matching line, or before the BEGIN marker if that line is in a marked block. If no line matches, the ${noun} is added at the end of the file with a warning. The special value \`BOF\` means the beginning of the file.`,
+    `A regular expression that positions a new ${noun} before the first matching line, or before the BEGIN marker if that line is in a marked block. If no line matches, the ${noun} is added at the end of the file with a warning. \`BOF\` means the beginning of the file.`,
   ),
   insert_match: oneOf(["first", "last"], {
     optional: true,

@@ -29,7 +29,7 @@ export const secretForm = (regular: string, notes = "") =>
     writeOnly: "secret_intact",
     secretFormOf: regular,
     oneOf: regular,
-    description: `The write-only form of \`${regular}\`, which accepts ephemeral values. It is never stored in the state, and Conn3x detects changes using a salted scrypt hash. A file that the step creates gets mode \`0600\` by default. ${notes}With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.`,
+    description: `The write-only form of \`${regular}\`, which accepts ephemeral values. The state stores only a salted scrypt hash of it. A file that the step creates gets mode \`0600\` by default.${notes}`,
   }) as const;
 
 /** Declares the attribute `secret_intact`, which reports the drift of a {@link secretForm}. */
@@ -38,7 +38,7 @@ export const secretIntact = <const N extends string>(secret: N) =>
     computed: true,
     observed: true,
     follows: [secret],
-    description: `Whether the file still contains the \`${secret}\` that Conn3x wrote. It is false if the value was changed outside Conn3x, and null if \`${secret}\` is not set.`,
+    description: `Whether the file still contains the \`${secret}\` that Conn3x wrote. It is null if \`${secret}\` is not set.`,
   });
 
 /** The settings of a step whose kind may have a secret form. */

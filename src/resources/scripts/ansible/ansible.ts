@@ -55,7 +55,7 @@ const condition = runsWhenChanged(ansibleSettings, []);
 export const ansibleKind = defineStep({
   name: "ansible",
   description:
-    "Runs an existing Ansible playbook or role with your own `ansible-playbook` and the login of the step. It runs once, and again whenever its files, its variables or `triggers` change, or its last run did not succeed. After the first successful run, handlers are notified only if a task reports a change. This kind is a [preview](../../compatibility.md#previews), and has [limits](../ansible.md#limits-of-the-step): it removes and restores nothing, detects no conflicts, and has no lockout protection.",
+    "Runs an existing Ansible playbook or role with your own `ansible-playbook` and the login of the step. It runs once, and again whenever its files, its variables or `triggers` change, or its last run did not succeed. This kind is a [preview](../../compatibility.md#previews), and has [limits](../ansible.md#limits-of-the-step): it removes and restores nothing, detects no conflicts, and has no lockout protection.",
   example: `step "site" {
   ansible {
     playbook  = "../ansible/site.yml"

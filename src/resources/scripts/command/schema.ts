@@ -56,7 +56,7 @@ export const commandStepSettings = {
     hostPath: { role: "managed", guarded: true, user: "user" },
     hostEffect: false,
     description:
-      "The absolute path of a file or directory that the command creates. If the path exists, the command is skipped. If it is missing, the command runs, and the step fails if the command does not create it. In a world-writable directory such as `/tmp`, the path must belong to a trusted user or to the user that runs the command.",
+      "The absolute path of a file or directory that the command creates. The command is skipped if the path exists, and fails if it does not create it. In a world-writable directory such as `/tmp`, the path must belong to a trusted user or to the command's user.",
     check: checkAbsolutePath,
   }),
   unless: conditionSetting(

@@ -96,8 +96,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     ...flags,
     optional: true,
     sensitive: true,
-    description:
-      "Environment variables that contain secrets. Their values are masked wherever output is shown or stored.",
+    description: "Secret environment variables, whose values are masked wherever output is shown or stored.",
     check: checkVariableNames,
   }),
   cwd: string({

@@ -33,7 +33,7 @@ handler "rebuild" {
   }
 }`,
   description:
-    "Runs a command. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. Changing only the command does not run the handler. The handler reads nothing from the host, and removing it does not change the host.",
+    "Runs a command. As a standalone resource, the handler runs on creation and whenever `triggers` changes. Changing only the command does not run the handler. The handler reads nothing from the host, and removing it does not change the host.",
   settings: {
     ...commandSettings(flags),
     ...writeOnlyEnvironment(flags, use, rotation),

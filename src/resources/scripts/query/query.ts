@@ -60,7 +60,7 @@ const querySettings = {
   warning: string({
     optional: true,
     description:
-      "A message that plans and applies show as a warning if the command writes anything but white space to its standard output. The start of that output follows the message, unless `sensitive` is set. Use it for a condition that an apply cannot repair, and that must not stop the host as an `assert` step would. By default, there is no warning.",
+      "A message that plans and applies show as a warning if the command writes anything but white space to its standard output. The start of that output follows the message, unless `sensitive` is set. Use it for a condition that an apply cannot repair, and that must not stop the host as an `assert` step would.",
   }),
   sensitive: sensitiveRead("`sensitive_stdout` and `sensitive_stderr`"),
   ...readSettings,

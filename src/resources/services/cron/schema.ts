@@ -101,7 +101,7 @@ export const cronSettings = {
     optional: true,
     identity: true,
     description:
-      "A comment that identifies the job on the line below it, such as `#Ansible: backup` for a job that Ansible wrote. The step then manages only these two lines, so several jobs can share a file in `/etc/cron.d`. This setting cannot be used with `environment`.",
+      "A comment that identifies the job on the line below it, such as `#Ansible: backup` for a job that Ansible wrote. The step then manages only these two lines, so several jobs can share a file in `/etc/cron.d`. It cannot be used with `environment`.",
     check: matching(/^#[^\r\n]*\S$/, 'one line that starts with "#" and does not end with white space'),
   }),
   environment: stringMap({
@@ -110,7 +110,7 @@ export const cronSettings = {
     inheritsHostValue: true,
     default: {},
     description:
-      "The environment variables of the job, such as `PATH` and `MAILTO`. If any of them is sensitive, the file gets mode `0600`. Otherwise, every user on the host can read them. This setting cannot be used with `crontab`.",
+      "The environment variables of the job, such as `PATH` and `MAILTO`. If any of them is sensitive, the file gets mode `0600`. Otherwise, every user on the host can read them. It cannot be used with `crontab`.",
     check: allOf(environmentVariables, checkQuoting, checkLengths),
   }),
   enabled: bool({

@@ -42,7 +42,7 @@ export const userScopeSetting = string({
   optional: true,
   identity: true,
   description:
-    "The user whose own systemd manager (`systemctl --user`) has the unit. To start or enable the unit, Conn3x enables lingering for that user. If unset, the unit belongs to the system.",
+    "The user whose own systemd manager (`systemctl --user`) has the unit, instead of the system's. Starting or enabling the unit enables lingering for that user.",
   check: checkAccountName,
 });
 

@@ -65,7 +65,7 @@ const actionSettings = {
     required: true,
     hostEffect: false,
     description:
-      "The action to perform: `restart` or `reload`. The handler is skipped if the configuration stops, masks or removes the service, and otherwise fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
+      "The action to perform: `restart` or `reload`. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
   }),
   timeout: number({
     optional: true,
@@ -86,7 +86,7 @@ export const serviceActionKind = defineAction({
   name: "service",
   inImage: "skip",
   description:
-    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan warns if the name looks misspelled or the service does not support reloading. For a restart, the plan does not read the host. If a handler is deleted or disabled together with a step that notifies it, it runs once more, provided that the service is running.",
+    "Restarts or reloads a service. As a standalone resource, the handler runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan warns if the name looks misspelled or the service does not support reloading. For a restart, the plan does not read the host.\n\nThe handler is skipped if the configuration stops, masks or removes the service, and otherwise fails if the service does not exist. A reload is skipped if the service is stopped, or if the run's previous operation on the host restarted it. With systemd, if the previous operation was a step that started the service, the handler only checks that it keeps running. If the handler is deleted or disabled together with a step that notifies it, it runs once more for a running service.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"

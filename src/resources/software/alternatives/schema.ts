@@ -35,7 +35,7 @@ export const alternativesSettings = {
     hostPath: { role: "read", select: (link: string) => [posix.dirname(link)] },
     optional: true,
     description:
-      "The path of the generic link, such as `/usr/bin/editor`. If this is set, the step registers `path` as an alternative when necessary. Otherwise, an unregistered `path` is an error. The directory of the link must be writable only by trusted users.",
+      "The path of the generic link, such as `/usr/bin/editor`. If set, the step registers `path` as an alternative when necessary. Otherwise, an unregistered `path` is an error. The directory of the link must be writable only by trusted users.",
     check: hostPath,
   }),
   priority: number({
@@ -55,7 +55,7 @@ export const alternativesSettings = {
     observed: true,
     keepsOnHost: "value",
     description:
-      'Secondary links that are switched together with the generic link, as a map from link to target, such as `{ "/usr/bin/javac" = "/opt/jdk/bin/javac" }`. If this is not set, the registered links are kept.',
+      'Secondary links that are switched together with the generic link, as a map from link to target, such as `{ "/usr/bin/javac" = "/opt/jdk/bin/javac" }`. If unset, the registered links are kept.',
     check: entries(hostPath, hostPath),
   }),
   on_remove: onRemove,

@@ -70,7 +70,7 @@ export const archiveSettings = {
     oneOf: "source",
     localFile: true,
     description:
-      "The path of the archive on the controller. A literal relative path starts in the directory of its module, and a computed one in that of the root module. The file is uploaded only when it has to be extracted.",
+      "The path of the archive on the controller. A literal relative path starts in its module's directory, and a computed one in the root module's. The file is uploaded only when it has to be extracted.",
     check: matching(/./, "the path of a file"),
   }),
   host_source: string({
@@ -119,7 +119,7 @@ export const archiveSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to allow symbolic links that are absolute or point outside `path`. Later steps follow links that are owned by root, the login or the effective user, so such a link could redirect those steps to other files. Defaults to `false`, which rejects external links that would be owned by one of these users.",
+      "Whether to allow symbolic links that are absolute or point outside `path`. Later steps follow links that are owned by root, the login or the effective user, so such a link could redirect those steps to other files. Defaults to `false`, which rejects the external links of these users.",
   }),
   source_sha256: string({
     computed: true,

@@ -58,7 +58,7 @@ import { type DownloadSettings, downloadSettings } from "./schema.ts";
 export const downloadKind = defineStep({
   name: "download",
   description:
-    "Downloads a file on the host with curl or wget. The download is verified before it replaces the existing file. A plan never contacts the server. The file is downloaded again if it has changed on the host or if `checksum` changes. Without `checksum`, a change to `url` or `triggers` also causes a new download. The file is hashed whatever its size, so a user who can write to it can delay a plan with a huge sparse file.",
+    "Downloads a file on the host with curl or wget. The download is verified before it replaces the existing file. A plan never contacts the server. The file is downloaded again if it has changed on the host or if `checksum` changes. Without `checksum`, a change to `url` or `triggers` also causes a new download. A user who can write to the file can delay its hashing with a huge sparse file.",
   example: `step "agent" {
   download {
     url          = "https://downloads.example.org/v1.4.2/agent"

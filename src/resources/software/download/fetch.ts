@@ -97,7 +97,7 @@ export const fetchSettings = {
   headers: stringMap({
     ...transferFlags,
     description:
-      "Additional HTTP headers, as a map from name to value. They are stored in the state, so use `authorization` or `secret_headers` for credentials. They are sent only to the server in `url`. This setting requires curl on the host.",
+      "Additional HTTP headers, as a map from name to value. They are stored in the state, so use `authorization` or `secret_headers` for credentials. They are sent only to the server in `url`. It requires curl on the host.",
     check: entries(matching(/^[\w-]+$/, "an HTTP header name"), rejectLineBreaks),
   }),
   authorization: string({
@@ -105,7 +105,7 @@ export const fetchSettings = {
     sensitive: true,
     writeOnly: "authorized",
     description:
-      "The value of the `Authorization` header, such as `Bearer TOKEN`. It never appears in a plan, the state or a command line, and it is sent only to the server in `url`. This setting requires curl on the host.",
+      "The value of the `Authorization` header, such as `Bearer TOKEN`. It never appears in a plan, the state or a command line, and it is sent only to the server in `url`. It requires curl on the host.",
     check: rejectLineBreaks,
   }),
   authorized: bool({
@@ -147,7 +147,7 @@ export const fetchSettings = {
     sensitive: true,
     writeOnly: "proxy_login_set",
     description:
-      "The login for the proxy server, in the form `USER:PASSWORD`. It never appears in a plan, the state or a command line, and it accepts ephemeral values. This setting requires curl on the host.",
+      "The login for the proxy server, in the form `USER:PASSWORD`. It never appears in a plan, the state or a command line, and it accepts ephemeral values. It requires curl on the host.",
     check: (login) =>
       /^[^:]+:/.test(login) && !hasLineBreak(login)
         ? undefined

@@ -26,7 +26,7 @@ export const flatpakSettings = {
     optional: true,
     observed: true,
     description:
-      "The remote to install from. An application that was installed from a different remote is reinstalled. If this is not set, exactly one remote must provide the application.",
+      "The remote to install from. An application that was installed from a different remote is reinstalled. If unset, exactly one remote must provide the application.",
     check: matching(/^\w[\w.-]*$/, "the name of a remote"),
   }),
   remote_url: string({
@@ -44,7 +44,7 @@ export const flatpakSettings = {
     observed: true,
     keepsOnHost: "value",
     description:
-      "The commit to install, as listed by `flatpak remote-info --log`. If this is not set, the step installs the latest commit and does not manage later updates.",
+      "The commit to install, as listed by `flatpak remote-info --log`. If unset, the step installs the latest commit and does not manage later updates.",
     check: matching(/^[0-9a-f]{64}$/, "64 hexadecimal digits"),
   }),
   timeout,

@@ -92,7 +92,7 @@ export const gitSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "How to handle local commits and local edits to tracked files. With `refuse` (the default), these changes are reported as drift, and the step fails instead of overwriting them. If files were edited and no other host would change, the plan already fails. With `discard`, they are reverted, but untracked and ignored files are kept. With `keep`, edits are not reported as drift, and they are preserved as long as Git can carry them over to the new commit.",
+      "How to handle local commits and local edits to tracked files. `refuse` (the default) reports them as drift, and fails instead of overwriting them. `discard` reverts them, but keeps untracked and ignored files. `keep` does not report edits, and preserves them as long as Git can carry them over to the new commit.",
   }),
   signed_by: stringList({
     optional: true,
@@ -118,7 +118,7 @@ export const gitSettings = {
     writeOnly: "login_password_set",
     credential: { refresh: true },
     description:
-      "The password or access token for an HTTP or HTTPS `url`. It is sent only to that server, which includes submodules on the same server. It is never stored in a plan, the state or the checkout, and accepts ephemeral values. The owner of the checkout can read it while git runs. Changing it does not update the step. This setting requires Git 2.31 or later.",
+      "The password or access token for an HTTP or HTTPS `url`. It is sent only to that server, also for submodules. It is never stored in a plan, the state or the checkout, and accepts ephemeral values. The owner of the checkout can read it while git runs. Changing it does not update the step. It requires Git 2.31.",
     check: rejectLineBreaks,
   }),
   login_password_set: credentialFlag("login_password"),

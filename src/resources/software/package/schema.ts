@@ -92,7 +92,7 @@ export const packageSettings = {
     computed: true,
     observed: true,
     description:
-      "The version of a single package. Use the package manager's exact version string, or a prefix followed by an asterisk, such as `1.22.*`. If this is not set, the latest version is installed when the package is missing, and an installed package is not upgraded.",
+      "The version of a single package. Use the package manager's exact version string, or a prefix followed by an asterisk, such as `1.22.*`. If unset, the latest version is installed when the package is missing, and an installed package is not upgraded.",
     check: checkVersion,
   }),
   versions: stringMap({
@@ -112,7 +112,7 @@ export const packageSettings = {
     optional: true,
     hostPath: { role: "read", select: (path: string, { state }) => (state === "purged" ? [] : [path]) },
     description:
-      "The absolute path of a `.deb` or `.rpm` file on the host that contains the package `name`. The file is installed if the package is missing or has another version, and its dependencies come from the repositories. The file does not need a signature. If an earlier step replaces the file at the same path, add that step's `revision` to `triggers`. If the path or `triggers` changes, the file is installed even if its version is the same.",
+      "The absolute path of a `.deb` or `.rpm` file on the host that contains the package `name`. The file is installed if the package is missing or has another version, and its dependencies come from the repositories. The file does not need a signature.",
     check: allOf(
       hostPath,
       matching(/^[^\t\n*?[]+\.(deb|rpm)$/, "the path of a .deb or .rpm file, without wildcards"),
@@ -133,39 +133,39 @@ export const packageSettings = {
     observed: true,
     explicitOnly: true,
     description:
-      "Whether to hold the package at its current version during system upgrades. With dnf and yum, this requires the versionlock plugin. With pacman, the step cannot set or release a hold. If this is not set, an existing hold is kept, and the step refuses to change a package that was held outside Conn3x. The value is null if only some of the packages are held.",
+      "Whether to hold the package at its current version during system upgrades. dnf and yum require the versionlock plugin, and pacman is not supported. If unset, an existing hold is kept, and the step refuses to change a package that was held outside Conn3x. The value is null if only some of the packages are held.",
   }),
   automatic: bool({
     computed: true,
     observed: true,
     follows: ["state"],
     description:
-      "Whether the package is marked as automatically installed, which allows `apt-get autoremove` to remove it once no other package depends on it. The step marks its packages as manually installed, even if they were already present. The value is therefore `false` after an apply.",
+      "Whether the package is marked as automatically installed, which allows `apt-get autoremove` to remove it once no other package depends on it. It is `false` after an apply, even for a package that was already present.",
   }),
   allow_removal: stringList({
     optional: true,
     hostEffect: false,
     description:
-      'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The apply never removes a package whose removal the plan did not show. You do not need to list packages that are removed by other package steps in the circuit. Defaults to an empty list.',
+      'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. Packages that other steps of the circuit remove need not be listed.',
     check: checkPatterns,
   }),
   install_recommends: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether an installation includes the recommended packages. This setting applies only to apt. Defaults to the host's `APT::Install-Recommends` option.",
+      "Whether an installation includes the recommended packages. It applies only to apt. Defaults to the host's `APT::Install-Recommends` option.",
   }),
   start_services: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether an installation may start services. Set it to `false` so that a service does not run with its stock configuration, and start it with a `service` step after you have configured it. This also covers the services of dependencies. The packages still enable their services for the next boot, start their timers, and restart services that already run under systemd. The step uses a temporary `policy-rc.d` that affects no other process, and the host's own policy still applies. This setting applies only to apt. Defaults to `true`.",
+      "Whether an installation may start services. Set it to `false` so that a service does not run with its stock configuration, and start it with a `service` step after you have configured it. This also covers the services of dependencies. It applies only to apt. Defaults to `true`.",
   }),
   default_release: string({
     optional: true,
     hostEffect: false,
     description:
-      "The release whose versions an installation prefers, such as `bookworm-backports`. This setting applies only to apt. Defaults to the host's `APT::Default-Release` option.",
+      "The release whose versions an installation prefers, such as `bookworm-backports`. It applies only to apt. Defaults to the host's `APT::Default-Release` option.",
     check: (release, show) =>
       /^\w[\w.+*/-]*$/.test(release)
         ? undefined

@@ -14,7 +14,7 @@ export const packageUpgradeSettings = {
   exclude: stringList({
     optional: true,
     description:
-      "The names of the packages that keep their installed versions. The wildcards `*` and `?` are supported, as in `linux-image-*`. Defaults to an empty list.",
+      "The names of the packages that keep their installed versions. The wildcards `*` and `?` are supported, as in `linux-image-*`.",
     check: checkPatterns,
     equivalent: isSameSet,
   }),
@@ -29,14 +29,14 @@ export const packageUpgradeSettings = {
     optional: true,
     hostEffect: false,
     description:
-      'The names of the packages that the upgrade may remove, for example because a new version conflicts with them. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The plan lists every removal, and fails if one is not allowed. Defaults to an empty list.',
+      'The names of the packages that the upgrade may remove, for example because a new version conflicts with them. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The plan lists every removal, and fails if one is not allowed.',
     check: checkPatterns,
   }),
   report_outdated_services: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether the run ends with a warning that lists the services that still use replaced programs or libraries, even if the step was applied without an upgrade. The check uses needrestart or `dnf needs-restarting`, and warns if both are missing. By default, only a host with needrestart is checked, after apt has changed it. Neither check runs with OpenTofu, Terraform or a `fleet` block. Defaults to `false`.",
+      "Whether the run ends with a warning that lists the services that still use replaced programs or libraries, even without an upgrade. The check uses needrestart or `dnf needs-restarting`, and warns if both are missing. With `false` (the default), only a host with needrestart is checked, after apt has changed it.",
   }),
   ...managerOptions,
   ...upgradeAttributes,

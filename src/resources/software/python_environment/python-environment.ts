@@ -58,7 +58,7 @@ const exists = ({ condition }: VirtualenvFacts): boolean => condition === "worki
 export const pythonEnvironmentKind = defineStep({
   name: "python_environment",
   description:
-    "Manages a Python virtual environment and installs packages into it with pip. The step records the installed versions. It reports drift if a package is removed or replaced on the host, or if a system upgrade removes the interpreter. Packages that are added outside Conn3x are ignored. A plan does not run Python and needs no network access. pip runs as the environment's owner. If that is root or the login, only trusted users may be able to modify the environment, its interpreter, and any local paths that pip installs from. The plan checks the paths in the settings, and the apply also checks the paths that their files refer to.",
+    "Manages a Python virtual environment and installs packages into it with pip. The step records the installed versions. It reports drift if a package is removed or replaced on the host, or if a system upgrade removes the interpreter. Packages that are added outside Conn3x are ignored. A plan does not run Python and needs no network access. If the environment's owner is root or the login, only trusted users may be able to modify the environment, its interpreter, and any local paths that pip installs from. The plan checks the paths in the settings, and the apply also checks the paths that their files refer to.",
   example: `step "venv" {
   python_environment {
     path     = "/opt/shop/venv"

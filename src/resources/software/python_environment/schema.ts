@@ -63,7 +63,7 @@ export const environmentSettings = {
   requirements_file: string({
     optional: true,
     description:
-      "The path of a `requirements.txt` file on the host. A change to the content of this file, or of a file that it includes with `-r` or `-c`, is reported as drift. For this comparison, the step writes `conn3x-requirements.sha256` in the environment. If an earlier step writes the file, add that step's `revision` attribute to `triggers` so that the new requirements are installed in the same run. If the file is in a shared directory such as `/tmp`, it must refer to projects and wheels by absolute paths.",
+      "The path of a `requirements.txt` file on the host. A change to the content of this file, or of a file that it includes with `-r` or `-c`, is reported as drift. If an earlier step writes the file, add that step's `revision` attribute to `triggers` so that the new requirements are installed in the same run.",
     check: hostPath,
     hostPath: codeRole,
   }),
@@ -92,7 +92,7 @@ export const environmentSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "URLs or directories on the host in which pip searches for wheels. If this is set, pip uses a package index only if `index_url` is also set.",
+      "URLs or directories on the host in which pip searches for wheels. If set, pip uses a package index only if `index_url` is also set.",
     check: each(checkLocation),
     hostPath: codeRole,
   }),

@@ -71,7 +71,7 @@ export const releaseDirectorySettings = {
     oneOf: "origin",
     localFile: true,
     description:
-      "The path of a tar or zip archive on the controller. A literal relative path starts in the directory of its module, and a computed one in that of the root module. The file may be missing if the release is already on the host.",
+      "The path of a tar or zip archive on the controller. A literal relative path starts in its module's directory, and a computed one in the root module's. The file may be missing if the release is already on the host.",
     check: matching(/./, "the path of a file"),
   }),
   login_user: gitSettings.login_user,

@@ -76,21 +76,21 @@ export const repositorySettings = {
     optional: true,
     inheritsHostValue: true,
     description:
-      'The suites to use, such as `["bookworm"]`. For a flat repository, use a path with a trailing slash, such as `["./"]`. This setting applies only to apt, which requires it.',
+      'The suites to use, such as `["bookworm"]`. For a flat repository, use a path with a trailing slash, such as `["./"]`. Only apt uses it, and requires it.',
     check: checkAptWords,
   }),
   components: stringList({
     optional: true,
     inheritsHostValue: true,
     description:
-      'The components to use. This setting applies only to apt. Defaults to `["main"]`, or to no components for a flat repository.',
+      'The components to use. It applies only to apt. Defaults to `["main"]`, or to no components for a flat repository.',
     check: checkAptWords,
   }),
   architectures: stringList({
     optional: true,
     inheritsHostValue: true,
     description:
-      "The architectures for which package lists are downloaded. This setting applies only to apt. Defaults to the architectures that are configured on the host.",
+      "The architectures for which package lists are downloaded. It applies only to apt. Defaults to the architectures that are configured on the host.",
     check: checkAptWords,
   }),
   key: string({
@@ -138,13 +138,13 @@ export const repositorySettings = {
     default: false,
     inheritsHostValue: true,
     description:
-      "Whether to disable signature verification for the repository. If this is `true`, a repository that is stored on the host must be writable only by trusted users. This setting is not supported with apk. Defaults to `false`.",
+      "Whether to disable signature verification for the repository. If this is `true`, a repository that is stored on the host must be writable only by trusted users. apk does not support it. Defaults to `false`.",
   }),
   options: stringMap({
     optional: true,
     inheritsHostValue: true,
     description:
-      'Additional fields for the repository file, such as `{ Types = "deb deb-src" }` or `{ priority = 10 }`. They override generated fields with the same name, and an empty value omits the field. This setting is not supported with apk.',
+      'Additional fields for the repository file, such as `{ Types = "deb deb-src" }` or `{ priority = 10 }`. They override generated fields with the same name, and an empty value omits the field. apk does not support it.',
     check: entries(
       matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, 'a field name other than "enabled"'),
       rejectLineBreaks,

@@ -99,7 +99,7 @@ export const applicationPath = (...roles: readonly PathRole[]) =>
       roles.map((role) => ({ ...role, select: (path: string) => [`${getRecordsPath(path)}/healthy`] })),
     ),
     description:
-      "The absolute path of the application's directory, which contains `releases`, `shared` and `current`. Existing directories keep their owner. Missing ones are created, and belong to a user if they are inside that user's directory.",
+      "The absolute path of the application's directory, which contains `releases`, `shared` and `current`. Existing directories keep their owner. New ones inside a user's directory belong to that user.",
   }) as const;
 
 /** Validates the `version` setting, which becomes the name of a directory. */

@@ -37,7 +37,7 @@ import reportOwnerLibrary from "./report-owner.sh";
 export const directoryOwnerSetting = (tool: string) =>
   string({
     optional: true,
-    description: `The name of the user who owns the directory. ${tool} runs as this user. If this is not set, an existing directory keeps its owner, and no other untrusted user may be able to replace it. By default, a new directory belongs to the effective user, unless it is created inside another user's directory, in which case it belongs to that user. The step reports drift if the directory has a different owner on the host. If a non-empty directory has the wrong owner, the step fails. Change the owner manually, or use a \`directory\` step with \`recurse\`.`,
+    description: `The name of the user who owns the directory. ${tool} runs as this user. By default, an existing directory keeps its owner, and no other untrusted user may be able to replace it. A new one belongs to the user in whose directory it is created, or else to the effective user.`,
     check: matching(/^[A-Za-z_][\w.@-]*\$?$/, "the name of a user"),
   });
 

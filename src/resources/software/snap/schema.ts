@@ -38,7 +38,7 @@ export const snapSettings = {
     observed: true,
     keepsOnHost: "value",
     description:
-      "The channel to track, such as `1.30/stable`. A risk level such as `edge` is short for `latest/edge`. If this is not set, a new snap uses its default channel, and an installed snap keeps its current channel.",
+      "The channel to track, such as `1.30/stable`. A risk level such as `edge` is short for `latest/edge`. If unset, a new snap uses its default channel, and an installed snap keeps its current channel.",
     check: matching(/^\w[\w.-]*(\/\w[\w.-]*){0,2}$/, 'a channel such as "latest/stable"'),
     equivalent: (a, b) => expandChannel(a) === expandChannel(b),
   }),
@@ -53,7 +53,7 @@ export const snapSettings = {
     observed: true,
     keepsOnHost: "value",
     description:
-      "Whether to hold automatic refreshes of the snap. This requires snapd 2.58 or later. If this is not set, the current hold is not changed.",
+      "Whether to hold automatic refreshes of the snap. This requires snapd 2.58 or later. If unset, the current hold is not changed.",
   }),
   options: stringMap({
     optional: true,

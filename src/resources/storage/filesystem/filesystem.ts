@@ -53,7 +53,7 @@ export const filesystemKind = defineStorageStep(
     name: "filesystem",
     inImage: "refuse",
     description:
-      "Manages a file system on a block device or in an image file. Conn3x formats only blank devices, unless `overwrite` is set. It reports an error if the device contains another file system, a partition table, or an LVM, RAID or LUKS signature.",
+      "Manages a file system on a block device or in an image file. Conn3x formats only blank devices, unless `overwrite` is set. Another file system, a partition table, or an LVM, RAID or LUKS signature is an error.",
     example: `step "data" {
   filesystem {
     device = "/dev/disk/by-id/virtio-data"

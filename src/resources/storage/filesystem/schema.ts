@@ -55,13 +55,13 @@ export const filesystemSettings = {
     permissionOnly: true,
     hostEffect: false,
     description:
-      'The existing data that Conn3x may **destroy** to format the device: either its type, such as `ext3` or `gpt partition table`, or `UUID=…`. A new step needs the UUID if `device` is a name such as `/dev/sdb`, which can refer to another disk after a reboot. Use the value from the "Device is not blank" error. Any other data still causes that error.',
+      "The existing data that Conn3x may **destroy** to format the device: either its type, such as `ext3` or `gpt partition table`, or `UUID=…`. A new step needs the UUID if `device` is an unstable name such as `/dev/sdb`. The error `Device is not blank` shows the value, and any other data still causes it.",
   }),
   overwrite_target: string({
     computed: true,
     hostEffect: false,
     description:
-      "Identifies the existing data that Conn3x planned to overwrite or relabel when the step was created. The value is `UUID=…`, or `none` if there was no such data. If the device contains different data at the first apply, the apply fails and the data is kept. The value is null unless `overwrite` is set, or `label` is set for a device name such as `/dev/sdb`.",
+      "The existing data that the new step planned to overwrite or relabel, as `UUID=…` or `none`. If the device contains different data at the first apply, the apply fails and the data is kept. The value is null unless `overwrite` is set, or `label` is set for a device name such as `/dev/sdb`.",
   }),
   uuid: string({
     computed: true,

@@ -89,7 +89,7 @@ export const mountSettings = {
     optional: true,
     observed: true,
     description:
-      "Whether the file system should be mounted now. Defaults to `true`, unless `options` contains `noauto` or `x-systemd.automount`, in which case both the mounted and the unmounted state are accepted. This setting does not affect mounting at boot, which depends only on `options`.",
+      "Whether the file system should be mounted now. Defaults to `true`, unless `options` contains `noauto` or `x-systemd.automount`, in which case both the mounted and the unmounted state are accepted. Mounting at boot depends only on `options`.",
   }),
   live: liveSetting(
     "Whether to mount the file system and test the entry. If false, Conn3x only creates the mount point and writes the entry, and `mounted` has no effect.",

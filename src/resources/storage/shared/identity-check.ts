@@ -42,7 +42,7 @@ export const identityError = <N extends string>(setting: N) =>
     hostEffect: false,
     reveals: [setting],
     description:
-      "A description of how the device on the host differs from the one recorded in the state, or null if they match. Planning fails while this attribute is set.",
+      "How the device differs from the one in the state, or null if they match. A difference fails the plan.",
   });
 
 /**
@@ -52,8 +52,7 @@ export const identityError = <N extends string>(setting: N) =>
 export const deviceMissing = bool({
   computed: true,
   observed: true,
-  description:
-    "True if the disk recorded in the state is not attached to the host, and null otherwise. The disk's UUID remains in the state while the disk is detached.",
+  description: "True if the recorded disk is detached, and null otherwise. Its UUID remains in the state.",
 });
 
 type DeviceIdentityAttributes = {

@@ -39,7 +39,7 @@ export const selinuxKind = defineStep({
   name: "selinux",
   inImage: "refuse",
   description:
-    "Manages one persistent SELinux setting. The setting can be the SELinux mode (`mode`), a boolean (`boolean`), or the SELinux type of files (`files`) or of a port (`port`). Removing the step deletes a file or port rule, but leaves the mode and booleans unchanged.",
+    "Manages one persistent SELinux setting. That is the `mode`, a `boolean`, or the type of `files` or of a `port`. Removing the step deletes a file or port rule, but leaves the mode and booleans unchanged.",
   example: `step "proxy" {
   selinux {
     boolean = "httpd_can_network_connect"

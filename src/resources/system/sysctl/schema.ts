@@ -79,7 +79,7 @@ export const sysctlSettings = {
     optional: true,
     default: false,
     description:
-      "Whether to accept a parameter that the running kernel does not support. If this is `true`, an unsupported parameter is written to the file but not applied. Defaults to `false`, in which case an unsupported parameter causes an error.",
+      "Whether to accept a parameter that the running kernel does not support, and only write it to the file. Defaults to `false`, which makes it an error.",
   }),
   effective: string({
     computed: true,

@@ -18,7 +18,7 @@ export const managerOptions = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to update the host's package lists before an installation. The lists are updated if they are older than `cache_valid_time`, or if the package sources have changed since the last complete update. If a package is not found or cannot be downloaded, the step also updates the lists and retries once. To find upgrades, a plan downloads outdated lists to a temporary directory instead. Defaults to `true`.",
+      "Whether to update the host's package lists before an installation. That happens if they are older than `cache_valid_time` or the package sources have changed, and once more if a package is not found or cannot be downloaded. To find upgrades, a plan downloads outdated lists to a temporary directory instead. Defaults to `true`.",
   }),
   cache_valid_time: number({
     optional: true,
