@@ -39,11 +39,14 @@ const substitute = (text: string): string =>
       `ssh {\n    user             = "${host.user}"\n    private_key_file = "key"\n    agent            = false\n  }`,
     )
     .replaceAll("/srv/site", join(host.root, "srv/site"))
+    .replaceAll("/etc/nginx", join(host.root, "etc/nginx"))
     .replaceAll("/etc/site.key", join(host.root, "site.key"));
 
 test("the commands in the tutorial print the documented output", async () => {
   const env: Record<string, string> = {};
   const commands = await followPage("tutorial.md", {
+    // test/e2e/examples/tutorial.test.ts runs this section, which needs a real nginx.
+    except: "Open the page",
     directory,
     ours: substitute,
     async run(args) {
