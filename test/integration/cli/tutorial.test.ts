@@ -20,7 +20,7 @@ beforeAll(async () => {
   host = await startNginxHost();
   directory = mkdtempSync(join(tmpdir(), "conn3x-tutorial-"));
   writeFileSync(join(directory, "key"), host.privateKey, { mode: 0o600 });
-});
+}, 180_000);
 
 afterAll(async () => {
   await host?.close();
