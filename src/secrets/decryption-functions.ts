@@ -61,7 +61,7 @@ export const decryptionFunctions = [
   {
     name: "age_base64",
     description:
-      "Decrypts an age file and returns its content in base64. Use it for data that is not UTF-8 text. It finds its keys like the `age` function.",
+      "Decrypts an age file and returns its content in base64. Use it for data that is not UTF-8 text. It finds its keys like `age`.",
     example: `locals {
   keytab = sensitive(provider::conn3x::age_base64("krb5.keytab.age"))
 }`,

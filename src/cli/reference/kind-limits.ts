@@ -137,7 +137,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   selinux: ["The labels of existing files are mostly not checked."],
   service: [
     "`enabled` follows `systemctl is-enabled`. It misses a vendor link in `/lib/systemd/system/*.wants`, which starts a disabled unit at boot, and a deleted `.wants` link of a unit that still has an `Alias` link.",
-    "With `user_scope`, lingering stays enabled until a `user` step deletes the account. On a host without `pam_systemd`, Conn3x also adds a drop-in for `user@UID.service`, which sets `XDG_RUNTIME_DIR`. An image cannot have such steps. The same holds for `systemd_unit` and `timer`.",
+    "With `user_scope`, lingering stays enabled until a `user` step deletes the account. Without `pam_systemd`, Conn3x also adds [a drop-in](../formats.md#files-on-hosts). An image cannot have such steps. The same holds for `systemd_unit` and `timer`.",
     "If the password of the user in `user_scope` has expired or must be changed, PAM can refuse to start that user's manager, also at boot. Do not set `password_max_days` or `force_password_change` for such an account.",
     "The user in `user_scope` controls the state that Conn3x reads, and can make the step fail. That failure stops a run like any other, so that a broken service ends a rollout.",
   ],

@@ -109,15 +109,13 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
     optional: true,
     sensitive: true,
     hostEffect: false,
-    description:
-      "The passphrase of the private key. Like `private_key`, it is stored in the state only if it is set directly on a resource.",
+    description: "The passphrase of the private key. The state treats it like `private_key`.",
   }),
   password: string({
     optional: true,
     sensitive: true,
     hostEffect: false,
-    description:
-      "The SSH login password. Like `private_key`, it is stored in the state only if it is set directly on a resource.",
+    description: "The SSH login password. The state treats it like `private_key`.",
   }),
   certificate_file: string({
     optional: true,
@@ -262,7 +260,7 @@ export const sshBlock: BlockSchema = {
     command_timeout: number({
       optional: true,
       hostEffect: false,
-      description: "The timeout in seconds for a single command. Defaults to 0, which means no timeout.",
+      description: "The timeout in seconds for a single command. The default, 0, means none.",
       check: checkSeconds,
     }),
     keepalive: number({
@@ -293,7 +291,7 @@ export const sshBlock: BlockSchema = {
       sensitive: true,
       hostEffect: false,
       description:
-        "The password for privilege escalation. `sudo` and `doas` require the login user's password, and `su` requires the password of `become_user`. It is sent only once, and only in response to a password prompt. Like `private_key`, it is stored in the state only if it is set directly on a resource.",
+        "The password for privilege escalation. `sudo` and `doas` require the login user's password, and `su` requires the password of `become_user`. It is sent only once, and only in response to a password prompt. The state treats it like `private_key`.",
     }),
     trusted_users: stringList({
       optional: true,

@@ -6,13 +6,12 @@ import type { EphemeralResourceType } from "./ephemeral-resource-type.ts";
 const path = string({
   required: true,
   description:
-    "The path of the encrypted file. A relative path starts in the root module's directory, so use `path.module` in a child module.",
+    "The path of the encrypted file. It is relative to the root module, so use `path.module` in a child module.",
 });
 
 const encoding = oneOf(contentEncodings, {
   optional: true,
-  description:
-    "How the decrypted content is returned. `text`, the default, requires UTF-8. Use `base64` for a binary file.",
+  description: "The form of the result: `text` (the default) for UTF-8, or `base64` for a binary file.",
 });
 
 const content = string({

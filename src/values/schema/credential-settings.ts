@@ -53,7 +53,7 @@ export const ignoreSecretChanges = bool({
   optional: true,
   hostEffect: false,
   description:
-    "Whether a new value of a write-only setting leaves the step unchanged. Set it for a token that differs in every run. The step still receives the current value whenever it runs. Defaults to `false`.",
+    "Whether a new value of a write-only setting, such as a token that differs in every run, leaves the step unchanged. The step still receives the current value whenever it runs. Defaults to `false`.",
 });
 
 /** Declares the computed attribute that records whether a credential is set. */

@@ -55,7 +55,7 @@ export const aclSettings = {
   triggers: stringMap({
     optional: true,
     description:
-      "Values that apply the entry again when they change. Reference the `revision` of each step that adds files under `path`, such as `{ site = step.site.revision }`. The new files then receive the entry in the same run instead of the next run.",
+      "Values that apply the entry again when they change. Reference the `revision` of each step that adds files under `path`, such as `{ site = step.site.revision }`. The new files then receive the entry in the same run.",
   }),
   state: { ...presence("the entry is removed."), inheritsHostValue: true } as const,
   on_remove: onRemove,

@@ -80,7 +80,7 @@ import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 export const authorizedKeyKind = defineStep({
   name: "authorized_key",
   description:
-    "Manages the SSH public keys that are authorized for a user account. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in, and names the other accounts that a revoked key still opens. Removing the step revokes its keys, including those that existed before. `destroy` and the removal of the host keep the keys that existed before.",
+    "Manages the SSH public keys that are authorized for a user account. Other lines in `authorized_keys` stay. The plan warns if it would remove the key that Conn3x uses to log in, and names the other accounts that a revoked key still opens. Removing the step revokes its keys, including those that existed before. `destroy` and the removal of the host keep the keys that existed before.",
   example: `step "alice_key" {
   authorized_key {
     user = "alice"

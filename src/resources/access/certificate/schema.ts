@@ -216,7 +216,7 @@ export const certificateSettings = {
   triggers: {
     ...stepTriggers,
     description:
-      "Values that cause the certificate to be checked again in the same run when they change, such as `{ ca = step.authority.revision }`. Without a trigger, replacing the CA does not reissue this certificate until the next run.",
+      "Values that cause the certificate to be checked again in the same run when they change, such as `{ ca = step.authority.revision }`. Otherwise, a new CA reissues this certificate only in the next run.",
   },
   pem: string({
     computed: true,

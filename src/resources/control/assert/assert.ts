@@ -19,7 +19,7 @@ const assertSettings = {
   message: string({
     optional: true,
     hostEffect: false,
-    description: "The error message to report if the condition is false.",
+    description: "The error message if the condition is false.",
   }),
 };
 

@@ -131,7 +131,7 @@ export const factsSettings = {
   virtualization: string({
     ...stableOptions,
     description:
-      "The virtualization technology, such as `kvm`, `lxc`, `docker` or `none`. It is empty if it cannot be detected.",
+      "The virtualization technology, such as `kvm`, `lxc`, `docker` or `none`. It is empty if unknown.",
   }),
   package_manager: string({
     ...stableOptions,
@@ -151,7 +151,7 @@ export const factsSettings = {
   }),
   timezone: string({
     ...factOptions,
-    description: "The time zone, such as `Europe/Berlin`. It is empty if it cannot be detected.",
+    description: "The time zone, such as `Europe/Berlin`. It is empty if unknown.",
   }),
   logged_in_users: stringList({
     ...factOptions,

@@ -50,7 +50,7 @@ import { type LinkSettings, linkSettings } from "./schema.ts";
 export const linkKind = defineStep({
   name: "link",
   description:
-    "Manages a symbolic link or, depending on `kind`, a hard link. The target of a symbolic link does not have to exist. Missing parent directories are created with mode `0755`. Inside a user's directory, that user owns them.",
+    "Manages a symbolic or hard link. The target of a symbolic link does not have to exist. Missing parent directories are created with mode `0755`. Inside a user's directory, that user owns them.",
   example: `step "current" {
   link {
     path   = "/srv/current"

@@ -50,7 +50,7 @@ const permissionsQuery: FactQuery<PermissionFacts, PathQueryKey, Planned<Permiss
 export const permissionsKind = defineStep({
   name: "permissions",
   description:
-    "Manages the mode, owner and group of an existing file or directory without reading or writing its content. Removing the step does not change the host. Symbolic links are followed, but an untrusted user's link only to a place that the user can replace anyway. The setuid and setgid bits are preserved when the owner changes. So are file capabilities, unless untrusted users can replace the file. If untrusted users can modify the file, Conn3x refuses to add these bits or to carry them over to a new owner or group. The import ID is the path.",
+    "Manages only the mode, owner and group of an existing file or directory. Removing the step does not change the host. Symbolic links are followed, but an untrusted user's link only to a place that the user can replace anyway. The setuid and setgid bits are preserved when the owner changes. So are file capabilities, unless untrusted users can replace the file. If untrusted users can modify the file, Conn3x refuses to add these bits or to carry them over to a new owner or group. The import ID is the path.",
   example: `step "private_crontab" {
   permissions {
     path           = "/etc/crontab"

@@ -52,7 +52,7 @@ import { type TreeSettings, treeSettings } from "./schema.ts";
 export const treeKind = defineStep({
   name: "tree",
   description:
-    "Copies the files, links and subdirectories of a directory on the controller to a directory on the host. Files are compared by hash, only changed files are transferred, and each file is written atomically. Entries that are deleted from the source are also removed from the host. The directory at `path` is created if it does not exist. If it already exists, its owner and mode are left unchanged. When you remove the step, files that existed before it or whose content has changed on the host are kept, unless `on_remove` is `delete`. A user who can write to a managed file can delay its hashing with a huge sparse file.",
+    "Copies the files, links and subdirectories of a directory from the controller to the host. Files are compared by hash, only changed files are transferred, and each file is written atomically. Entries that are deleted from the source are also removed from the host. A missing `path` is created, and an existing one keeps its owner and mode. When you remove the step, files that existed before it or whose content has changed on the host are kept, unless `on_remove` is `delete`. A user who can write to a managed file can delay its hashing with a huge sparse file.",
   example: `step "site" {
   tree {
     path    = "/srv/site"

@@ -53,7 +53,7 @@ type CustomResourceQueryKey = Pick<Stored<CustomResourceSettings>, (typeof readS
 export const customKind = defineStep({
   name: "custom",
   description:
-    "Manages an object on the host with your own scripts, and supports plans and drift detection. The scripts run with `/bin/sh` and receive the object's name in `$CONN3X_NAME`. Scripts that make changes also receive the desired state in `$CONN3X_WANT` and the current state in `$CONN3X_PRESENT`. Each of these two variables is limited to 100 kB. See the [worked examples](../../guides/extending.md#write-a-custom-step). To import an object, use its name as the ID. Conn3x does not read an imported object until the next apply.",
+    "Manages an object with your own scripts, including plans and drift detection. The scripts run with `/bin/sh` and receive the object's name in `$CONN3X_NAME`. Scripts that make changes also receive the desired state in `$CONN3X_WANT` and the current state in `$CONN3X_PRESENT`. Each of these two variables is limited to 100 kB. See the [worked examples](../../guides/extending.md#write-a-custom-step). To import an object, use its name as the ID. Conn3x does not read an imported object until the next apply.",
   example: `step "default_target" {
   custom {
     name   = "default target"

@@ -76,7 +76,7 @@ const secretAdvice =
 export const systemdUnitKind = defineStep({
   name: "systemd_unit",
   description:
-    "Manages a unit file or drop-in in `/etc/systemd/system`, or in a user's `~/.config/systemd/user`. Conn3x verifies the file with `systemd-analyze` before writing it, and runs `systemctl daemon-reload` afterwards. To restart a running unit when its file changes, `notify` a handler. Removing a unit file stops and disables the unit, unless a package also provides that unit. Removing a drop-in does not stop or disable the unit.",
+    "Manages a unit file or drop-in in `/etc/systemd/system`, or in a user's `~/.config/systemd/user`. Conn3x verifies the file with `systemd-analyze` before writing it, and runs `systemctl daemon-reload` afterwards. To restart a running unit when its file changes, `notify` a handler. Removing a unit file stops and disables the unit, unless a package also provides that unit. Removing a drop-in does neither.",
   example: `step "limits" {
   systemd_unit {
     name    = "cron.service"

@@ -63,7 +63,7 @@ export const environmentSettings = {
   requirements_file: string({
     optional: true,
     description:
-      "The path of a `requirements.txt` file on the host. A change to the content of this file, or of a file that it includes with `-r` or `-c`, is reported as drift. If an earlier step writes the file, add that step's `revision` attribute to `triggers` so that the new requirements are installed in the same run.",
+      "The path of a `requirements.txt` file on the host. A change to the content of this file, or of a file that it includes with `-r` or `-c`, is reported as drift. If an earlier step writes the file, add its `revision` to `triggers` to install the new requirements in the same run.",
     check: hostPath,
     hostPath: codeRole,
   }),

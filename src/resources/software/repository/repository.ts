@@ -54,7 +54,7 @@ const pathPatterns = new Set(
 export const repositoryKind = defineStep({
   name: "repository",
   description:
-    "Manages a package repository for apt, dnf, yum, zypper or apk, together with its signing key. Each repository is defined in a separate file. With apt, the key is trusted only for this repository (`Signed-By`). With rpm, an imported key is trusted for all repositories and remains imported after the step is removed. The step downloads the repository's index immediately, and restores the previous files if the download fails. Later `package` steps can install packages from the repository.",
+    "Manages a package repository for apt, dnf, yum, zypper or apk, together with its signing key. Each repository is defined in a separate file. With apt, the key is trusted only for this repository (`Signed-By`). With rpm, an imported key is trusted for all repositories and remains imported after the step is removed. The step downloads the repository's index immediately, and restores the previous files if the download fails.",
   example: `step "vendor" {
   repository {
     name    = "vendor"
