@@ -9,6 +9,17 @@ export function fingerprint(key: Buffer): string {
   return `SHA256:${hash("sha256", key, "base64").replace(/=+$/, "")}`;
 }
 
+/** Encodes each field as a string of RFC 4251, section 5: its length in four bytes, and then its bytes. */
+export function encodeSshStrings(fields: readonly (string | Buffer)[]): Buffer {
+  const parts = fields.flatMap((field) => {
+    const bytes = Buffer.from(field);
+    const length = Buffer.alloc(4);
+    length.writeUInt32BE(bytes.length);
+    return [length, bytes];
+  });
+  return Buffer.concat(parts);
+}
+
 /** Returns the key type that is encoded in a wire-format key, or an empty string if the key is malformed. */
 export function keyType(key: Buffer): string {
   if (key.length < 4) return "";

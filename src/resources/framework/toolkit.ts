@@ -273,7 +273,7 @@ export { renameOver } from "../../host/shell/replace-by-rename.ts";
 export { syncFileSystem } from "../../host/shell/disk/sync-to-disk.ts";
 export { splitArguments } from "../../host/shell/split-arguments.ts";
 export { memoize } from "../../values/memoize.ts";
-export { fingerprint, hashHostName, isHashOf } from "../../host/shell/ssh-keys.ts";
+export { encodeSshStrings, fingerprint, hashHostName, isHashOf } from "../../host/shell/ssh-keys.ts";
 export {
   sweep,
   sweepParentDirectories,

@@ -1,5 +1,6 @@
 /** @module Converts the PEM private keys that OpenSSL writes, such as PKCS#8, to the formats that ssh2 reads. */
 import { createPrivateKey, type KeyObject } from "node:crypto";
+import { encodeSshStrings } from "../../shell/ssh-keys.ts";
 
 /** Checks whether a text has a key for {@link convertPemKey}. Other text may surround it, such as `EC PARAMETERS`. */
 export const hasPemKey = (text: string): boolean =>
@@ -27,16 +28,6 @@ export function convertPemKey(text: string, passphrase: string | undefined): str
   }
 }
 
-function encodeInteger(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeUInt32BE(value);
-  return bytes;
-}
-
-/** Encodes each field as a string of RFC 4251, section 5. */
-const encodeStrings = (...fields: readonly (string | Buffer)[]): Buffer =>
-  Buffer.concat(fields.flatMap((field) => [encodeInteger(Buffer.byteLength(field)), Buffer.from(field)]));
-
 /** Formats a key as in OpenSSH's PROTOCOL.key, which is the only format in which ssh2 reads Ed25519 keys from PEM text. */
 function formatEd25519Key(key: KeyObject): string {
   const { d, x } = key.export({ format: "jwk" });
@@ -48,16 +39,17 @@ function formatEd25519Key(key: KeyObject): string {
   const padding = Buffer.from([1, 2, 3, 4, 5]);
   const privateSection = Buffer.concat([
     checkIntegers,
-    encodeStrings("ssh-ed25519", publicKey, Buffer.concat([seed, publicKey]), comment),
+    encodeSshStrings(["ssh-ed25519", publicKey, Buffer.concat([seed, publicKey]), comment]),
     padding,
   ]);
-  const noEncryption = encodeStrings("none", "none", "");
-  const keyCount = encodeInteger(1);
+  const noEncryption = encodeSshStrings(["none", "none", ""]);
+  const publicSection = encodeSshStrings(["ssh-ed25519", publicKey]);
+  const keyCount = Buffer.from([0, 0, 0, 1]);
   const data = Buffer.concat([
     Buffer.from("openssh-key-v1\0"),
     noEncryption,
     keyCount,
-    encodeStrings(encodeStrings("ssh-ed25519", publicKey), privateSection),
+    encodeSshStrings([publicSection, privateSection]),
   ]);
   const label = "OPENSSH PRIVATE KEY";
   return `-----BEGIN ${label}-----\n${data.toString("base64")}\n-----END ${label}-----\n`;

@@ -2,6 +2,7 @@
  * @module Normalises SSH public keys. OpenSSH accepts several encodings of the same key, and revoking a key must match
  * all of them.
  */
+import { encodeSshStrings } from "../../../framework/index.ts";
 
 /**
  * Maps signature algorithm names to key types. OpenSSH accepts these names in place of a key type (see `sshkey_read` in
@@ -44,7 +45,8 @@ export function normalisePublicKey(writtenType: string, text: string): string | 
     const isApplication = type.startsWith("sk-") && !type.includes("-cert-") && i === fields.length - 1;
     return isCurve || isApplication ? stripTrailingNul(field) : field;
   });
-  return `${type} ${Buffer.concat([type, ...normalised].map(encodeField)).toString("base64")}`;
+  const encoded = encodeSshStrings([type, ...normalised].map((field) => Buffer.from(field, "latin1")));
+  return `${type} ${encoded.toString("base64")}`;
 }
 
 /**
@@ -60,12 +62,6 @@ function splitFields(wire: Buffer): readonly string[] | undefined {
     fields.push(wire.toString("latin1", start, Math.min(end, wire.length)));
   }
   return end === wire.length ? fields : undefined;
-}
-
-function encodeField(field: string): Buffer {
-  const encoded = Buffer.from(`\0\0\0\0${field}`, "latin1");
-  encoded.writeUInt32BE(field.length);
-  return encoded;
 }
 
 const stripTrailingNul = (name: string): string => (name.endsWith("\0") ? name.slice(0, -1) : name);
