@@ -2,13 +2,10 @@
  * @module Masks output that arrives in chunks. It releases whole lines, and holds back those in which a secret may have
  * begun, so the result does not depend on the boundaries of the chunks.
  */
-import { StringDecoder } from "node:string_decoder";
+import { finishLine, LineBuffer, maxLineLength } from "./line-buffer.ts";
 import { findOutputSecrets, mask, type OutputSecrets } from "./program-output.ts";
 import { findUnfinishedSecret, type Redactor } from "./redactor.ts";
 import { maskSpans, type TextSpan } from "./string-masker.ts";
-
-/** The number of characters after which an unfinished line is released. */
-const maxLineLength = 64 * 1024;
 
 /** The most characters that are held for an unfinished secret. It exceeds the longest secret of a run. */
 const maxHeldLength = 4 * 1024 * 1024;
@@ -22,9 +19,8 @@ const overlapLength = 1024;
 export class StreamMasker {
   readonly #redactor: Redactor;
   readonly #secrets: OutputSecrets;
-  readonly #decoder = new StringDecoder();
+  readonly #held = new LineBuffer();
   #context = "";
-  #held = "";
   /** The length at which a long text is searched next. It doubles, so that the cost stays linear. */
   #nextSearchLength = maxLineLength;
 
@@ -35,33 +31,31 @@ export class StreamMasker {
 
   /** Returns the masked lines that a chunk completes, each with its line break. The result may be empty. */
   write(chunk: Buffer): string {
-    const added = this.#decoder.write(chunk);
-    this.#held += added;
-    const isLong = this.#held.length >= this.#nextSearchLength;
+    const completesLine = this.#held.write(chunk);
+    const isLong = this.#held.text.length >= this.#nextSearchLength;
     const wasLong = this.#nextSearchLength > maxLineLength;
-    if (!isLong && (wasLong || !added.includes("\n"))) return "";
+    if (!isLong && (wasLong || !completesLine)) return "";
     const released = this.#releaseFinished();
-    this.#nextSearchLength = this.#held.length < maxLineLength ? maxLineLength : 2 * this.#held.length;
+    const { length } = this.#held.text;
+    this.#nextSearchLength = length < maxLineLength ? maxLineLength : 2 * length;
     return released;
   }
 
   /** Returns the remaining lines. The start of a secret at their end is masked, because the command may have been killed. */
   end(): string {
-    const text = this.#context + this.#held + this.#decoder.end();
+    this.#held.end();
+    const text = this.#context + this.#held.text;
     return this.#release(text, text.length, this.#findWithUnfinished(text));
   }
 
   #releaseFinished(): string {
-    const text = this.#context + this.#held;
-    if (this.#held.length > maxHeldLength)
+    const text = this.#context + this.#held.text;
+    if (this.#held.text.length > maxHeldLength)
       return this.#release(text, text.length, this.#findWithUnfinished(text));
-    const linesEnd = text.lastIndexOf("\n") + 1;
-    const breaksLine = text.length - linesEnd >= maxLineLength;
-    const searched = breaksLine ? text : text.slice(0, linesEnd);
+    const breaksLine = this.#held.hasLongLine;
+    let end = this.#context.length + this.#held.findBreak(overlapLength);
+    const searched = breaksLine ? text : text.slice(0, end);
     const spans = this.#findWithUnfinished(searched, Infinity);
-    let end = breaksLine ? text.length - overlapLength : linesEnd;
-    // A surrogate pair must stay whole.
-    if (/[\udc00-\udfff]/.test(text.charAt(end))) end--;
     for (const [start, spanEnd] of spans.toSorted(([a], [b]) => b - a))
       if (start < end && spanEnd > end) end = breaksLine ? start : text.slice(0, start).lastIndexOf("\n") + 1;
     return this.#release(text, end, spans);
@@ -82,8 +76,6 @@ export class StreamMasker {
       .filter(([start, spanEnd]) => start < end && spanEnd > from)
       .map(([start, spanEnd]): TextSpan => [Math.max(start, from) - from, spanEnd - from]);
     this.#context = text.slice(Math.max(0, end - contextLength), end);
-    this.#held = text.slice(end);
-    const masked = maskSpans(text.slice(from, end), within, mask);
-    return masked.endsWith("\n") ? masked : `${masked}\n`;
+    return finishLine(maskSpans(this.#held.take(end - from), within, mask));
   }
 }

@@ -1,5 +1,5 @@
 /** @module Prints the output of an ad hoc command on one host while it runs, unless the command ends soon. */
-import { StringDecoder } from "node:string_decoder";
+import { finishLine, LineBuffer } from "../../diagnostics/line-buffer.ts";
 import type { OutputChunkListener } from "../../host/ssh/index.ts";
 import { formatLiveLines } from "../render/live-lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -10,16 +10,10 @@ const holdMs = 1000;
 /** The most output that is held for a grouped result. */
 export const maxHeldBytes = 1024 * 1024;
 
-/** The number of characters after which an unfinished line is printed. */
-const maxLineLength = 64 * 1024;
-
-type StreamName = Parameters<OutputChunkListener>[0];
-
 export class LiveOutput {
   readonly #host: string;
   readonly #terminal: Pick<Terminal, "out" | "colors" | "drained">;
-  readonly #decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
-  readonly #unfinished = { stdout: "", stderr: "" };
+  readonly #buffers = { stdout: new LineBuffer(), stderr: new LineBuffer() };
   /** The lines that have not been printed, each with its line break. */
   #held = "";
   #receivedBytes = 0;
@@ -38,7 +32,9 @@ export class LiveOutput {
 
   readonly write: OutputChunkListener = (stream, chunk) => {
     this.#receivedBytes += chunk.length;
-    this.#add(stream, this.#decoders[stream].write(chunk));
+    const buffer = this.#buffers[stream];
+    buffer.write(chunk);
+    this.#held += finishLine(buffer.take(buffer.findBreak(1)));
     if (this.#isStreaming || this.#receivedBytes > maxHeldBytes) this.#print();
     else if (this.#held !== "") this.#timer ??= setTimeout(() => this.#print(), holdMs);
     return this.#isStreaming ? this.#terminal.drained() : undefined;
@@ -51,25 +47,11 @@ export class LiveOutput {
   end(hasResult: boolean): void {
     clearTimeout(this.#timer);
     if (hasResult && !this.#isStreaming) return;
-    for (const stream of ["stdout", "stderr"] as const) {
-      const rest = this.#unfinished[stream] + this.#decoders[stream].end();
-      if (rest !== "") this.#held += `${rest}\n`;
+    for (const buffer of Object.values(this.#buffers)) {
+      buffer.end();
+      this.#held += finishLine(buffer.text);
     }
     this.#print();
-  }
-
-  #add(stream: StreamName, text: string): void {
-    const end = text.lastIndexOf("\n") + 1;
-    if (end > 0) {
-      this.#held += this.#unfinished[stream] + text.slice(0, end);
-      this.#unfinished[stream] = "";
-    }
-    // A long line is broken before the new text, so that the break cannot be followed by an empty line.
-    if (end < text.length && this.#unfinished[stream].length >= maxLineLength) {
-      this.#held += `${this.#unfinished[stream]}\n`;
-      this.#unfinished[stream] = "";
-    }
-    this.#unfinished[stream] += text.slice(end);
   }
 
   #print(): void {
