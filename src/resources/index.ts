@@ -322,7 +322,6 @@ export {
 export { matchList as matchSudoersList, splitSudoersLines } from "./access/sudoers/shell-access.ts";
 export { default as sshdSettingsLibrary } from "./access/shared/openssh/sshd-settings.sh";
 export { removeUnwantedLines, withLine } from "./edits/line/edit.ts";
-export { getRenewDays } from "./access/certificate/desired-fields.ts";
 export { getJobKey, identifyUnmarkedJob } from "./services/cron/job.ts";
 export { listOutdatedServices, parseOutdatedServices } from "./software/package/shared/outdated-services.ts";
 export {

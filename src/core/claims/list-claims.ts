@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Claim } from "../../model/claim.ts";
 import { containsKey, getKeyPath, isSameKey, type Key, pathKey, propertyKey } from "../../model/key.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
+import type { CertificateRenewal } from "../../resources/framework/certificate-renewal.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -44,10 +45,24 @@ export function listClaims(kind: StepKind, value: Value, options: ClaimsOptions 
 
 /** Returns the claims of an object in the state, which may have sensitivity marks. A skipped step and a handler have none. */
 export function listStoredClaims(type: string, object: Value): readonly Claim[] {
+  const step = readStoredStep(type, object);
+  return step === undefined ? [] : listClaims(step.kind, step.value);
+}
+
+/** Like {@link listStoredClaims}, for the renewals of certificate files. */
+export function listStoredRenewals(type: string, object: Value): readonly CertificateRenewal[] {
+  const step = readStoredStep(type, object);
+  return step?.kind.occupies.renewals?.(toObjectRequest(step.kind, plainObject(step.value))) ?? [];
+}
+
+function readStoredStep(
+  type: string,
+  object: Value,
+): { readonly kind: StepKind; readonly value: Value } | undefined {
   const kind = kinds.get(type);
   const { value } = unmarkDeep(object);
-  if (kind?.role !== "step" || isNull(value) || wasSkipped(getFields(value))) return [];
-  return listClaims(kind, value);
+  if (kind?.role !== "step" || isNull(value) || wasSkipped(getFields(value))) return undefined;
+  return { kind, value };
 }
 
 /** Like {@link listClaims}, but without the claims that the ID implies. */

@@ -10,6 +10,7 @@ export {
   claimSettings,
   getPathKey,
 } from "./claim.ts";
+export type { CertificateRenewal } from "./certificate-renewal.ts";
 export type { Claim } from "../../model/claim.ts";
 export { getKeyPath, includesKey, type Key, pathKey, propertyKey } from "../../model/key.ts";
 export {

@@ -3,6 +3,7 @@
 import type { Claim } from "../../model/claim.ts";
 import type { Key } from "../../model/key.ts";
 import type { Reach } from "../../model/transition.ts";
+import type { CertificateRenewal } from "./certificate-renewal.ts";
 import type { RealNames } from "./fact-query.ts";
 import type { LocalFiles } from "./local-file.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
@@ -123,4 +124,9 @@ export interface OccupancyHooks<S, F> {
    * @internal
    */
   readonly covers?: (request: ObjectRequest<S> & { readonly facts: F | undefined }) => readonly Key[];
+  /**
+   * Returns the certificate files that the stored step renews, or whose renewal it has set up.
+   * @internal
+   */
+  readonly renewals?: (request: { readonly settings: Stored<S> }) => readonly CertificateRenewal[];
 }

@@ -42,7 +42,7 @@ test.each([
 });
 
 test("does not take an empty file of an ACME client for a placeholder", () => {
-  expect(check("fullchain.pem", "", "acme").results).toEqual(["gap"]);
+  expect(check("fullchain.pem", "", { path: "fullchain.pem", remedy: "Renew it" }).results).toEqual(["gap"]);
 });
 
 test.each([
@@ -75,10 +75,10 @@ test.runIf(existsSync("/usr/bin/busybox"))(
   },
 );
 
-function check(name: string, content: string | Buffer, writer?: CandidateFile["writer"]) {
+function check(name: string, content: string | Buffer, renewal?: CandidateFile["renewal"]) {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-health-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const files = [{ path: join(directory, name), step: undefined, writer }];
+  const files = [{ path: join(directory, name), step: undefined, renewal }];
   writeFileSync(files[0]!.path, content);
   const input = buildSectionsScript(raw(healthLibrary), buildCertificatesScript(files)).text;
   const output = execFileSync("sh", { input });

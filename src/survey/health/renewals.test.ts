@@ -1,5 +1,6 @@
 import { rootCertificates } from "node:tls";
 import { expect, test } from "vitest";
+import { listStoredRenewals } from "../../core/index.ts";
 import { listCertificates } from "../../platform/certificates.ts";
 import { numberValue, objectValue, stringValue } from "../../values/value.ts";
 import { findRemedy } from "./renewals.ts";
@@ -14,14 +15,18 @@ const createCertificate = (lifetime: number, left: number) => ({
   expires: inDays(left),
 });
 
+const lineage = objectValue({ name: stringValue("/etc/letsencrypt/live/shop") });
+const renewals = { certbot: listStoredRenewals("conn3x_custom", lineage)[0], nobody: undefined };
+
 test.each([
-  ["acme", 6, 6, undefined],
-  ["acme", 6, 1, "Run certbot renew on the host"],
-  ["acme", 90, 22, "Run certbot renew on the host"],
-  [undefined, 2, 2, "Renew it, and run conn3x apply"],
-  [undefined, 90, 28, undefined],
-] as const)("judges a file of the writer %s for %d days with %d left", (writer, lifetime, left, remedy) => {
-  expect(findRemedy(createCertificate(lifetime, left), { writer, findByType: () => [], now })).toBe(remedy);
+  ["certbot", 6, 6, undefined],
+  ["certbot", 6, 1, "Run certbot renew on the host"],
+  ["certbot", 90, 22, "Run certbot renew on the host"],
+  ["nobody", 2, 2, "Renew it, and run conn3x apply"],
+  ["nobody", 90, 28, undefined],
+] as const)("judges a file that %s renews, for %d days with %d left", (renewer, lifetime, left, remedy) => {
+  const context = { renewal: renewals[renewer], findByType: () => [], now };
+  expect(findRemedy(createCertificate(lifetime, left), context)).toBe(remedy);
 });
 
 test.each([
@@ -33,8 +38,8 @@ test.each([
   "reports a step's certificate and its copies once the step would renew it (%#)",
   (settings, left, remedy) => {
     const object = objectValue({ pem: stringValue(pem), valid_days: numberValue(7), ...settings });
-    const findByType = (type: string) => [{ type, object }];
-    for (const writer of ["step", undefined] as const)
-      expect(findRemedy(createCertificate(7, left), { writer, findByType, now })).toBe(remedy);
+    const findByType = (type: string) => (type === "conn3x_certificate" ? [{ type, object }] : []);
+    for (const renewal of [listStoredRenewals("conn3x_certificate", object)[0], undefined])
+      expect(findRemedy(createCertificate(7, left), { renewal, findByType, now })).toBe(remedy);
   },
 );

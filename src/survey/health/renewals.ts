@@ -1,8 +1,8 @@
 /** @module Decides whether a certificate needs attention, which depends on who renews it. */
-import { plainObject } from "../../core/index.ts";
+import { listStoredRenewals } from "../../core/index.ts";
 import { type Certificate, expiresSoon, listCertificates } from "../../platform/certificates.ts";
-import { getRenewDays } from "../../resources/index.ts";
-import { unmarkDeep } from "../../values/marks.ts";
+import type { CertificateRenewal } from "../../resources/framework/index.ts";
+import { kinds } from "../../resources/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { StoredInstance } from "../compare/claims.ts";
 
@@ -10,8 +10,8 @@ import type { StoredInstance } from "../compare/claims.ts";
 export type InstanceLookup = (type: string) => readonly StoredInstance[];
 
 export interface RenewalContext {
-  /** What writes the file, unless a step only delivers it. */
-  readonly writer: "acme" | "step" | undefined;
+  /** The renewal of the file, unless a step only delivers it. */
+  readonly renewal: CertificateRenewal | undefined;
   readonly findByType: InstanceLookup;
   readonly now: Date;
 }
@@ -21,35 +21,43 @@ const dayMilliseconds = 24 * 60 * 60 * 1000;
 /** Returns the remedy for a certificate that expires soon, or undefined if it does not or its renewal is not due yet. */
 export function findRemedy(
   certificate: Certificate,
-  { writer, findByType, now }: RenewalContext,
+  { renewal, findByType, now }: RenewalContext,
 ): string | undefined {
   if (!expiresSoon(certificate, now)) return undefined;
   const remaining = certificate.expires.getTime() - now.getTime();
   // The file can be a copy of a certificate that a step issues on another host.
-  const renewDays = indexRenewDays(findByType("conn3x_certificate")).get(certificate.fingerprint);
-  if (renewDays !== undefined)
-    return remaining <= renewDays * dayMilliseconds ? "Run conn3x apply" : undefined;
+  const original = findOriginal(certificate, findByType);
+  if (original !== undefined)
+    return remaining <= original.renewDays * dayMilliseconds ? original.remedy : undefined;
   if (certificate.role === "issuer") return "Renew this issuer, and replace the chain";
-  if (writer === "acme") {
-    // certbot renews when a third of the lifetime is left at the latest, and its timer needs some time after that.
-    const lifetime = certificate.expires.getTime() - certificate.validFrom.getTime();
-    return remaining < lifetime / 4 ? "Run certbot renew on the host" : undefined;
+  if (renewal === undefined) return "Renew it, and run conn3x apply";
+  if (renewal.overdueFraction === undefined) return renewal.remedy;
+  const lifetime = certificate.expires.getTime() - certificate.validFrom.getTime();
+  return remaining < lifetime * renewal.overdueFraction ? renewal.remedy : undefined;
+}
+
+/** The renewal of a certificate that a step has issued. */
+interface IssuedRenewal {
+  readonly remedy: string;
+  readonly renewDays: number;
+}
+
+/** Returns the renewal of the step, on any host, that has issued a certificate. */
+function findOriginal({ fingerprint }: Certificate, findByType: InstanceLookup): IssuedRenewal | undefined {
+  for (const kind of kinds.values()) {
+    if (kind.role !== "step" || kind.occupies.renewals === undefined) continue;
+    const renewal = indexByFingerprint(findByType(kind.type)).get(fingerprint);
+    if (renewal !== undefined) return renewal;
   }
-  return writer === "step" ? "Run conn3x apply" : "Renew it, and run conn3x apply";
+  return undefined;
 }
 
-/** Maps the fingerprint of each certificate that a step has issued to the step's renewal period in days. */
-const indexRenewDays = memoize(
-  (steps: readonly StoredInstance[]): ReadonlyMap<string, number> => new Map(steps.flatMap(listRenewDays)),
-);
-
-function listRenewDays({ object }: StoredInstance): readonly (readonly [string, number])[] {
-  const { pem, renew_days, valid_days, is_ca } = plainObject(unmarkDeep(object).value);
-  if (typeof pem !== "string") return [];
-  const days = getRenewDays({
-    renew_days: typeof renew_days === "number" ? renew_days : null,
-    valid_days: typeof valid_days === "number" ? valid_days : null,
-    is_ca: is_ca === true,
-  });
-  return listCertificates(pem).map(({ fingerprint }) => [fingerprint, days]);
-}
+const indexByFingerprint = memoize((steps: readonly StoredInstance[]): ReadonlyMap<string, IssuedRenewal> => {
+  const index = new Map<string, IssuedRenewal>();
+  for (const { remedy, issued } of steps.flatMap(({ type, object }) => listStoredRenewals(type, object))) {
+    if (issued === undefined) continue;
+    for (const { fingerprint } of listCertificates(issued.pem))
+      index.set(fingerprint, { remedy, renewDays: issued.renewDays });
+  }
+  return index;
+});

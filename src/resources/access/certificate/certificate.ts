@@ -68,6 +68,7 @@ import {
   rewriteKey,
 } from "./issue-certificate.ts";
 import { formatExpiry, listReissueReasons, parseCertificate } from "./reissue-reasons.ts";
+import { describeRenewal } from "./renewal.ts";
 import { type CertificateSettings, certificateSettings, contentSettings, keyFileSettings } from "./schema.ts";
 
 export const certificateKind = defineStep({
@@ -105,6 +106,7 @@ step "server" {
       ...claimCertificate(settings, realNames),
       claimIfMissing(getGeneratedKey(settings), facts && facts.key !== undefined, "key_path"),
     ],
+    renewals: ({ settings }) => [describeRenewal(settings)],
   },
   read: {
     query: certificateFacts,

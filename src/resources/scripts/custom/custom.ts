@@ -31,6 +31,7 @@ import {
 import { buildInvocation } from "../command/invocation.ts";
 import { type CommandRunSettings, runCommand } from "../command/operation.ts";
 import { createResultMasker } from "../command/secrets.ts";
+import { listCertbotRenewals } from "./certbot-renewals.ts";
 import { checkComparison, createComparison } from "./comparison.ts";
 import { defineScriptQuery, formatReadOutput, type ReadScriptResult, toReadFailure } from "./read-scripts.ts";
 import { type CustomResourceSettings, customSettings, scriptSettingNames } from "./schema.ts";
@@ -70,6 +71,7 @@ export const customKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     claims: ({ settings }) => requireAccounts(settings, "user", "user"),
+    renewals: ({ settings }) => listCertbotRenewals(settings.name),
   },
   read: {
     query: defineScriptQuery<ReadScriptFacts, CustomResourceQueryKey, Planned<CustomResourceSettings>>({
