@@ -15,10 +15,14 @@ export const isVaulted = (text: string): boolean => /^\ufeff?\$ANSIBLE_VAULT;/.t
 /**
  * Decrypts a file or value that was encrypted with Ansible Vault.
  *
- * @param passwordName the name of the password in error messages
+ * @param wrongPassword the clause with which an error message blames the password
  * @throws DecryptionError if the password is wrong, the payload is corrupt or the format is unsupported
  */
-export function decryptVault(text: string, password: string, passwordName = "the password"): Buffer {
+export function decryptVault(
+  text: string,
+  password: string,
+  wrongPassword = "the password is wrong",
+): Buffer {
   const [header = "", ...lines] = text.trim().split(/\s*\n\s*/);
   if (!/^\$ANSIBLE_VAULT;1\.[12];AES256(;|$)/.test(header))
     throw new DecryptionError("unsupported Ansible Vault format. Only formats 1.1 and 1.2 can be decrypted");
@@ -26,9 +30,7 @@ export function decryptVault(text: string, password: string, passwordName = "the
   const encrypted = Buffer.from(payload, "hex");
   const keys = findKeys(password, Buffer.from(salt, "hex"), encrypted, mac);
   if (keys === undefined)
-    throw new DecryptionError(
-      `decryption failed. Either ${passwordName} is wrong or the encrypted data is corrupt`,
-    );
+    throw new DecryptionError(`decryption failed. Either ${wrongPassword} or the encrypted data is corrupt`);
   const padded = createDecipheriv("aes-256-ctr", keys.subarray(0, 32), keys.subarray(64)).update(encrypted);
   return padded.subarray(0, padded.length - (padded.at(-1) ?? 0));
 }

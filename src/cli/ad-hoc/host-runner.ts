@@ -13,13 +13,12 @@ import {
 import { mapConcurrently } from "../../values/map-concurrently.ts";
 import type { CommandContext } from "../command.ts";
 import type { HostConnectionOption } from "../command-line/shared-options.ts";
-import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { type InterruptController, listenForInterrupts } from "../terminal/interrupts.ts";
 import type { AdHocOption } from "./ad-hoc-options.ts";
 import { readBecomeOption, withBecome } from "./become-option.ts";
-import { describeWithoutSource, readHostSelection, readHostSource } from "./host-source.ts";
+import { type HostSource, readHostSelection, readHostSource, withoutGeneratedSource } from "./host-source.ts";
 import { hasCommandLineHosts } from "./host-source-options.ts";
 
 /** The reason why a task did not finish on a host. */
@@ -90,7 +89,7 @@ export async function withHostRunner<T>(
 }
 
 interface HostRequest {
-  readonly read: ConfigurationWithVariables;
+  readonly read: HostSource;
   readonly selection: Parameters<typeof selectHosts>[1];
   /** Overrides the `become` setting of all hosts. */
   readonly become?: boolean | undefined;
@@ -109,7 +108,7 @@ export async function withSelectedHosts<T>(
   const { parallelism, isJson } = request;
   const diagnostics: Diagnostic[] = [];
   const report = (reported: readonly Diagnostic[]): void => {
-    const found = describeWithoutSource(reported, request.read.configuration);
+    const found = withoutGeneratedSource(reported);
     diagnostics.push(...found);
     if (!isJson) terminal.report(found);
   };
@@ -145,9 +144,10 @@ export async function withSelectedHosts<T>(
 
 async function openHosts(
   context: CommandContext<HostConnectionOption>,
-  { read: { configuration, variables, diagnostics }, selection, become }: HostRequest,
+  { read, selection, become }: HostRequest,
   report: HostRunner["report"],
 ) {
+  const { configuration, variables, diagnostics, inventoryAdvice, hostKeyAdvice } = read;
   const opened = await preparePoolOptions(context, { configuration, variables }, report);
   if ("problem" in opened) {
     report([opened.problem]);
@@ -157,10 +157,13 @@ async function openHosts(
   concealVariables(sessions, configuration, variables);
   const provider = createProvider({ sessions });
   if (hasErrors(diagnostics)) return void report(diagnostics);
-  const selected = await selectHosts({ configuration, provider, variables }, selection);
+  const selected = await selectHosts({ configuration, provider, variables, inventoryAdvice }, selection);
   report([...diagnostics, ...selected.diagnostics]);
   if (selected.hosts.length === 0) return undefined;
-  const hosts = await Promise.all(selected.hosts.map((target) => withBecome(target, become)));
+  const advised = selected.hosts.map((target) =>
+    "login" in target ? { ...target, login: { ...target.login, hostKeyAdvice } } : target,
+  );
+  const hosts = await Promise.all(advised.map((target) => withBecome(target, become)));
   return { ...selected, hosts, project: { configuration, variables, statePath: undefined }, sessions };
 }
 

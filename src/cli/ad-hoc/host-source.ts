@@ -3,9 +3,13 @@
  * `-inventory`. These options become a circuit in memory, so their hosts are validated and logged in to like all others.
  */
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { type Configuration, loadParsedFile } from "../../compiler/index.ts";
 import { appendDetail, type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
+import type { InventoryAdvice } from "../../host/inventory/inventory-advice.ts";
+import type { HostKeyAdvice } from "../../host/ssh/index.ts";
+import { readText } from "../../lang/eval/functions/files.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
 import { kinds } from "../../resources/index.ts";
@@ -27,7 +31,22 @@ type Options = ParsedOptions<HostSourceOption>;
 /** The name of the generated source. Diagnostics never quote it, because the user has not written it. */
 const generatedFile = "<command line>.circuit.hcl";
 
-interface HostSource extends ConfigurationWithVariables {
+const inventoryAdvice = {
+  wrongPassword: "-vault-password-file is missing or wrong,",
+  omitHost: "Leave the host out with -limit",
+  decryptionSummary: "Failed to decrypt the inventory",
+  readSummary: "Failed to read the inventory",
+} satisfies InventoryAdvice;
+
+const hostKeyAdvice: HostKeyAdvice = {
+  alternative:
+    'Alternatively, log in to the host once with "conn3x ssh" or ssh, and confirm the fingerprint at the prompt.',
+};
+
+export interface HostSource extends ConfigurationWithVariables {
+  /** The advice for hosts from the command line. By default, errors refer to the settings of a circuit. */
+  readonly inventoryAdvice?: InventoryAdvice;
+  readonly hostKeyAdvice?: HostKeyAdvice;
   /** Whether the only host is the destination that was passed to {@link readHostSource}. */
   readonly isDestination?: boolean;
 }
@@ -83,42 +102,12 @@ export const readHostSelection = (options: Options) => ({
   isWholeInventory: options.value("inventory") !== undefined,
 });
 
-/** Rewrites the diagnostics about a generated circuit in the terms of the command line. */
-export function describeWithoutSource(
-  diagnostics: readonly Diagnostic[],
-  configuration: Configuration,
-): readonly Diagnostic[] {
-  return isGenerated(configuration) ? diagnostics.map(rewriteDiagnostic) : diagnostics;
-}
-
-function rewriteDiagnostic(diagnostic: Diagnostic): Diagnostic {
-  const { range, ...rest } = diagnostic;
-  if (rest.code === "login-secret-not-decrypted") {
-    const detail = rest.detail.replace(
-      "vault_password is wrong",
-      "-vault-password-file is missing or wrong,",
-    );
-    return { ...rest, summary: "Failed to decrypt the inventory", detail };
-  }
-  if (rest.code === "host-key-unknown") return { ...rest, detail: rewriteHostKeyAdvice(rest.detail) };
-  if (range?.file.name !== generatedFile) return diagnostic;
-  const cause = rest.detail.replace(
-    /^(?:Call to function "[^"]*" failed|Invalid value for "path" parameter): /,
-    "",
-  );
-  const detail = cause
-    .replace(/; this function works only .*/s, ". Check -vault-password-file.")
-    .replace("Leave the host out of the circuit", "Leave the host out with -limit");
-  return { ...rest, detail, ...(cause !== rest.detail && { summary: "Failed to read the inventory" }) };
-}
-
-const rewriteHostKeyAdvice = (detail: string): string =>
-  detail
-    .replace(
-      /^If a circuit defines the host, .*$/m,
-      'Alternatively, log in to the host once with "conn3x ssh" or ssh, and confirm the fingerprint at the prompt.',
-    )
-    .replace(/\nA jump host does not inherit .*/, "");
+/** Removes the locations in a generated circuit from diagnostics. */
+export const withoutGeneratedSource = (diagnostics: readonly Diagnostic[]): readonly Diagnostic[] =>
+  diagnostics.map((diagnostic) => {
+    const { range, ...rest } = diagnostic;
+    return range?.file.name === generatedFile ? rest : diagnostic;
+  });
 
 function findConflict(options: Options, isWithoutConfiguration: boolean): string | undefined {
   const hasInventory = options.value("inventory") !== undefined;
@@ -139,7 +128,7 @@ function findConflict(options: Options, isWithoutConfiguration: boolean): string
 async function compileCommandLineHosts(
   options: Options,
   destinations: readonly string[],
-): Promise<ConfigurationWithVariables> {
+): Promise<HostSource> {
   const inventory = options.value("inventory");
   const hosts =
     inventory === undefined
@@ -153,7 +142,19 @@ async function compileCommandLineHosts(
   const file = new SourceFile(generatedFile, `circuit "all" {\nhosts = ${hosts}\nssh ${ssh}\n}\n`);
   const { body, comments } = parseFile(file);
   const configuration = await loadParsedFile(".", { file, body, comments }, { kinds });
-  return { configuration, variables: [], diagnostics: configuration.diagnostics };
+  const diagnostics = [
+    ...configuration.diagnostics,
+    ...checkPasswordFile(options.value("vault-password-file")),
+  ];
+  return { configuration, variables: [], diagnostics, inventoryAdvice, hostKeyAdvice };
+}
+
+/** Reports an unreadable file before the generated circuit reads it, because that error would name a function. */
+function checkPasswordFile(path: string | undefined): readonly Diagnostic[] {
+  if (path === undefined) return [];
+  const text = readText(resolve("."), path, ". Check -vault-password-file");
+  if (typeof text === "string") return [];
+  return [errorDiagnostic("invalid-function-argument", inventoryAdvice.readSummary, `${text.error}.`)];
 }
 
 /** An empty password decrypts nothing, but lets the inventory supply login secrets such as `ansible_become_password`. */

@@ -7,7 +7,7 @@ import { createOfflineSessionPool, HostError, openTerminal } from "../../host/ss
 import type { SshOption } from "../ad-hoc/ad-hoc-options.ts";
 import { withBecome } from "../ad-hoc/become-option.ts";
 import { unknownLoginError } from "../ad-hoc/host-runner.ts";
-import { describeWithoutSource, readHostSelection, readHostSource } from "../ad-hoc/host-source.ts";
+import { readHostSelection, readHostSource, withoutGeneratedSource } from "../ad-hoc/host-source.ts";
 import type { CommandContext, ExitCode, RemoteExitStatus } from "../command.ts";
 
 type SshContext = CommandContext<SshOption>;
@@ -46,7 +46,7 @@ async function selectOneHost(
 ): Promise<TargetHost | undefined> {
   const read = await readHostSource(options, name);
   const report = (diagnostics: readonly Diagnostic[]): void =>
-    terminal.report(describeWithoutSource(diagnostics, read.configuration));
+    terminal.report(withoutGeneratedSource(diagnostics));
   if (hasErrors(read.diagnostics)) return void report(read.diagnostics);
   const provider = createProvider({ sessions: createOfflineSessionPool() });
   const limits = name === undefined || read.isDestination ? [] : [name];

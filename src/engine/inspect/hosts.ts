@@ -13,6 +13,7 @@ import {
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
+import type { InventoryAdvice } from "../../host/inventory/inventory-advice.ts";
 import { hasUnknownSecret, readExcludedHosts } from "../../host/login/index.ts";
 import type { SessionPool } from "../../host/ssh/index.ts";
 import { type InstanceKey, inModule } from "../../values/address.ts";
@@ -77,6 +78,8 @@ export interface HostListOptions {
   readonly variables: readonly VariableInput[];
   /** Restricts the hosts to those of one shard. */
   readonly shard?: ShardBoundary | undefined;
+  /** Set if the inventory is not named in a configuration that the user has written. */
+  readonly inventoryAdvice?: InventoryAdvice | undefined;
 }
 
 /** A configuration that has been loaded to list its hosts. */
@@ -275,7 +278,12 @@ export async function selectHosts(
 ): Promise<SelectedHosts> {
   const isSelected = createHostFilter(circuits, limits);
   const list = async (decrypts: boolean, toOpen?: readonly Value[]) => {
-    const evaluation = createLoginEvaluation(options.configuration, options.variables, decrypts);
+    const evaluation = createLoginEvaluation(
+      options.configuration,
+      options.variables,
+      decrypts,
+      options.inventoryAdvice,
+    );
     const unread = loadHostSource({ ...options, ...evaluation, hasValidHosts: isWholeInventory });
     const checkHosts = isWholeInventory && !unread.problems.failed ? isolateInvalidHosts : readHostData;
     const loaded = await checkHosts(unread.loaded, options.provider, unread.problems, { limit: limits });

@@ -4,6 +4,7 @@ import type { Path } from "../../values/path.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { Type } from "../../values/type.ts";
 import type { Division, Value } from "../../values/value.ts";
+import type { InventoryAdvice } from "./inventory-advice.ts";
 
 export interface ProviderFunctionParameter {
   readonly name: string;
@@ -42,7 +43,12 @@ export interface ProviderFunction {
   /** Like `call`, but needs no key and returns unknown values for the secrets. Only functions that decrypt have it. */
   readonly preview?: ProviderFunction["call"];
   /** Replaces `call` and `preview` for a function that marks parts of its result as sensitive. */
-  readonly callWithMarks?: (args: readonly Plain[], directory: string, decrypts: boolean) => Value;
+  readonly callWithMarks?: (
+    args: readonly Plain[],
+    directory: string,
+    decrypts: boolean,
+    advice?: InventoryAdvice,
+  ) => Value;
   /** See `EagerFunction.divide`. Only a function that renders templates can have it. */
   readonly divideTemplate?: (args: readonly Value[], directory: string) => Division | undefined;
   /**

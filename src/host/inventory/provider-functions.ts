@@ -17,6 +17,7 @@ import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
 import { inventoryFunction } from "./ansible/inventory-function.ts";
 import { splitShellWords } from "./ansible/split-shell-words.ts";
 import { CompiledFileError, checkCompiled } from "./check-compiled.ts";
+import type { InventoryAdvice } from "./inventory-advice.ts";
 import { InventoryError } from "./inventory-error.ts";
 import { jinjaFunctions } from "./jinja-functions.ts";
 import type { ProviderFunction } from "./provider-function.ts";
@@ -75,13 +76,14 @@ export function callProviderFunction(
   args: readonly Value[],
   directory: string,
   decrypts: boolean,
+  advice?: InventoryAdvice,
 ): Value | { readonly error: string } {
   if (checkTemplate !== undefined && args.some(containsForgery))
     return {
       error: `an argument has an attribute "${unevaluatedKey}" that does not come from ansible_inventory. If it is decoded data from a host, that host may be compromised. Pass only the attributes that the template needs`,
     };
   try {
-    if (callWithMarks !== undefined) return callWithMarks(args.map(toPlain), directory, decrypts);
+    if (callWithMarks !== undefined) return callWithMarks(args.map(toPlain), directory, decrypts, advice);
     return fromPlain((decrypts ? call : preview)?.(args.map(toPlain), directory), dynamicType);
   } catch (error) {
     if (error instanceof JinjaError) return { error: error.message.replace(/\.$/, "") };

@@ -168,14 +168,29 @@ export function printableExcerpt(text: string): string {
 export const tailAtWordBoundary = (text: string, length: number): string =>
   text.length > length ? text.slice(-length - 1).replace(/^\S*\s?/, "") : text;
 
-const jumpHostKeyAdvice =
-  'A jump host does not inherit host_key or host_key_checking = "off" from the target host. Set host_key or host_key_checking in its bastion block, or StrictHostKeyChecking in its ssh_config entry.';
+/** The lines of the error about an unknown host key that depend on where the host is defined. */
+export interface HostKeyAdvice {
+  /** The alternative to editing `known_hosts`. */
+  readonly alternative: string;
+  /** The place for the host key settings of a jump host, if there is one. */
+  readonly jumpHost?: string;
+}
+
+export const circuitHostKeyAdvice: HostKeyAdvice = {
+  alternative:
+    'If a circuit defines the host, you can instead set host_key or host_key_checking = "accept-new".',
+  jumpHost:
+    'A jump host does not inherit host_key or host_key_checking = "off" from the target host. Set host_key or host_key_checking in its bastion block, or StrictHostKeyChecking in its ssh_config entry.',
+};
 
 /** Returns the advice of a jump host's error, extended with the place where its host key settings belong. */
-export const jumpHostAdvice = ({ code, advice }: HostError): string =>
-  code === "host_key_unknown" && !advice.endsWith(jumpHostKeyAdvice)
-    ? `${advice}\n${jumpHostKeyAdvice}`
-    : advice;
+export function jumpHostAdvice(
+  { code, advice }: HostError,
+  { jumpHost }: HostKeyAdvice = circuitHostKeyAdvice,
+): string {
+  if (code !== "host_key_unknown" || jumpHost === undefined) return advice;
+  return advice.endsWith(jumpHost) ? advice : `${advice}\n${jumpHost}`;
+}
 
 /** Returns the error for a connection that Conn3x itself has closed. */
 export const closedError = ({ host }: { readonly host: string }): HostError =>

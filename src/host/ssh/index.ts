@@ -13,7 +13,13 @@ export {
   type RequestPipelinePosition,
   createRequestPipeline,
 } from "./shell/request-pipeline.ts";
-export { PipelineAbortedError, HostError, type HostErrorCode, UnresponsiveHostError } from "./host-error.ts";
+export {
+  PipelineAbortedError,
+  HostError,
+  type HostErrorCode,
+  type HostKeyAdvice,
+  UnresponsiveHostError,
+} from "./host-error.ts";
 export type { Bastion, SshLoginSettings } from "./login/login.ts";
 export type { LoginSettingsWarning } from "./transport/transport.ts";
 export { type PartialLoginSettings, resolveLogin } from "./login/login-defaults.ts";

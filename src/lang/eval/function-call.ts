@@ -323,12 +323,14 @@ function isPrimitive(type: Type): boolean {
 }
 
 function reportFunctionError(
-  { error, argument, isUnsupported }: FunctionError,
+  { error, argument, isUnsupported, summary }: FunctionError,
   args: readonly EvaluatedArgument[],
   name: string,
   call: FunctionCall,
   evaluator: Evaluator,
 ): Value {
+  if (summary !== undefined)
+    return reportFailure(evaluator, call, "function-call-failed", summary, `${error}.`);
   const failure = `Call to function "${name}" failed: ${error}.`;
   if (isUnsupported)
     return reportFailure(evaluator, call, "unsupported-feature", "Error in function call", failure);

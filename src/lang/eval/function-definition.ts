@@ -42,6 +42,8 @@ export interface FunctionError {
   readonly error: string;
   /** The zero-based index of the invalid argument. */
   readonly argument?: number;
+  /** Set if the user has not written the call. The error then has this summary, and does not name the function. */
+  readonly summary?: string | undefined;
 }
 
 export const functionError = (error: string, argument?: number): FunctionError =>

@@ -88,6 +88,13 @@ describe("hosts on the command line", () => {
     expect(await conn3x(...hosts, "-vault-password-file=pw")).toMatchObject({ status: 0, stderr: "" });
   });
 
+  test("advises on an unknown host key without the settings of a circuit", async () => {
+    const options = [`-host=${host.address}:${host.port}`, `-private-key=${home}/key`, "-known-hosts=empty"];
+    const error = await getError("run", ...options, "--", "true");
+    expect(error).toContain("confirm the fingerprint at the prompt");
+    expect(error).not.toContain("host_key_checking");
+  });
+
   test("reports mistakes without the generated circuit", async () => {
     expect(await getError("hosts")).toContain("add -host web1,web2 or -inventory PATH");
     expect(await getError("hosts", "-host=a:b")).toContain('[USER@]ADDRESS[:PORT], not "a:b"');

@@ -4,6 +4,10 @@
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import {
+  configurationInventoryAdvice,
+  type InventoryAdvice,
+} from "../../../host/inventory/inventory-advice.ts";
 import { type FunctionDefinition, isFunctionError } from "../../../lang/eval/function-definition.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
@@ -26,6 +30,7 @@ export function createLoginEvaluation(
   configuration: Configuration,
   inputs: readonly VariableInput[],
   decrypts: boolean,
+  advice: InventoryAdvice = configurationInventoryAdvice,
 ): LoginEvaluation {
   const unset = [...configuration.variables.values()].filter(
     (variable) => variable.default === undefined && !inputs.some(({ name }) => name === variable.name),
@@ -39,14 +44,14 @@ export function createLoginEvaluation(
   };
   let hasLoaded = false;
   const clock = { planTime: new Date() };
-  const previews = createFunctions(configuration.directory, clock, false);
+  const previews = createFunctions(configuration.directory, clock, false, advice);
   return {
     variables: [
       ...inputs,
       ...unset.map(({ name }): VariableInput => ({ name, text: "", form: "broken", source: "" })),
     ],
     functions: decrypts
-      ? withFallback(createFunctions(configuration.directory, clock), previews, failures)
+      ? withFallback(createFunctions(configuration.directory, clock, true, advice), previews, failures)
       : previews,
     observe(loaded) {
       hasLoaded = true;
@@ -56,11 +61,7 @@ export function createLoginEvaluation(
       // If loading failed, it is not known which variables were involved.
       ...unset.filter(({ name }) => read.has(name) || !hasLoaded).map(missingValueError),
       ...[...failures].map((failure) =>
-        errorDiagnostic(
-          "login-secret-not-decrypted",
-          "Failed to decrypt a secret for the login",
-          `${failure}.`,
-        ),
+        errorDiagnostic("login-secret-not-decrypted", advice.decryptionSummary, `${failure}.`),
       ),
     ],
   };

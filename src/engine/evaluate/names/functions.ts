@@ -1,6 +1,7 @@
 /** @module Builds the table of built-in and provider functions that a configuration can call. */
 
 import { resolve } from "node:path";
+import type { InventoryAdvice } from "../../../host/inventory/inventory-advice.ts";
 import type { ProviderFunction } from "../../../host/inventory/provider-function.ts";
 import { callProviderFunction, providerFunctions } from "../../../host/inventory/provider-functions.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
@@ -34,13 +35,14 @@ export const createFunctions = (
   directory: string,
   clock: TimeFunctionClock,
   decrypts = true,
+  advice?: InventoryAdvice,
 ): ReadonlyMap<string, FunctionDefinition> =>
   createFunctionTable({
     baseDirectory: resolve(directory),
     provided: providerFunctions.map((one) =>
       one.checkTemplate !== undefined
         ? wrapTemplateFunction(one, resolve(directory))
-        : wrapProviderFunction(one, resolve(directory), decrypts && !isCheckoutUntrusted()),
+        : wrapProviderFunction(one, resolve(directory), decrypts && !isCheckoutUntrusted(), advice),
     ),
     ...clock,
   });
@@ -53,6 +55,7 @@ function wrapProviderFunction(
   providerFunction: ProviderFunction,
   directory: string,
   decrypts: boolean,
+  advice: InventoryAdvice | undefined,
 ): FunctionDefinition {
   const results = new Map<string, ReturnType<typeof callProviderFunction>>();
   return {
@@ -64,11 +67,10 @@ function wrapProviderFunction(
         ? jsonText(args.map((arg) => toJson(arg, dynamicType)))
         : args.map(valueKey).join();
       const result = results.getOrInsertComputed(key, () =>
-        callProviderFunction(providerFunction, args, directory, decrypts),
+        callProviderFunction(providerFunction, args, directory, decrypts, advice),
       );
-      return providerFunction.preview === undefined || "error" in result
-        ? result
-        : withMark(result, "sensitive");
+      if ("error" in result) return advice?.readSummary ? { ...result, summary: advice.readSummary } : result;
+      return providerFunction.preview === undefined ? result : withMark(result, "sensitive");
     },
   };
 }

@@ -121,14 +121,14 @@ export class InventoryFiles {
     const json = tryParseJson(text);
     if (isJsonInventory(json)) {
       addJsonInventory(this.inventory, json, file, {
-        vaultPassword: this.#vault.vaultPassword,
+        ...this.#vault,
         isVaulted,
         isTrusted: this.#isTrusted,
       });
       return;
     }
     const yaml = yamlExtensions.includes(extension)
-      ? new YamlFile(text, file, this.#vault.vaultPassword, isVaulted)
+      ? new YamlFile(text, file, this.#vault, isVaulted)
       : undefined;
     // The format of a file without an extension is detected from its content.
     if (extension !== "" && yaml?.syntaxError) throw yaml.syntaxError;
@@ -147,7 +147,7 @@ export class InventoryFiles {
       files.flatMap((file) => {
         const { text, isVaulted } = this.#read(file);
         if (text === undefined) this.#skipped.add(stem);
-        const yaml = new YamlFile(text ?? "", file, this.#vault.vaultPassword, isVaulted);
+        const yaml = new YamlFile(text ?? "", file, this.#vault, isVaulted);
         if (yaml.syntaxError) throw yaml.syntaxError;
         return [...yaml.variables(yaml.root)];
       }),
@@ -171,9 +171,9 @@ export class InventoryFiles {
   #read(file: string): { readonly text?: string; readonly isVaulted: boolean } {
     const text = this.#access(file, (absolute) => decodeText(readRegularSync(absolute)));
     if (!isVaultText(text)) return { text, isVaulted: false };
-    const { vaultPassword, skipVaulted, isPreview } = this.#vault;
+    const { vaultPassword, skipVaulted, isPreview, advice } = this.#vault;
     if (vaultPassword !== undefined)
-      return { text: decryptInventoryData(text, vaultPassword, file), isVaulted: true };
+      return { text: decryptInventoryData(text, vaultPassword, file, advice), isVaulted: true };
     if (skipVaulted || isPreview) return { isVaulted: true };
     throw inventoryErrorAt(`${file}:1`, `the file ${vaultedProblem}`);
   }

@@ -45,7 +45,7 @@ locals {
     description:
       "An object with any of the options `ignore`, `defer`, `playbook_dir`, `vault_password`, `skip_vaulted` and `trusted`.",
   },
-  callWithMarks([path, options = {}, ...more], directory, decrypts) {
+  callWithMarks([path, options = {}, ...more], directory, decrypts, advice) {
     if (!isPlainObject(options) || more.length > 0)
       throw new InventoryError('the options must be a single object, such as { ignore = ["name"] }');
     // Only the compiler sets `conn3x_layout`.
@@ -58,7 +58,7 @@ locals {
     )
       return unknownValue(dynamicType);
     const parsed = parseOptions(given, decrypts && !isCheckoutUntrusted());
-    const hosts = readAnsibleHosts(expandHome(String(path)), directory, parsed);
+    const hosts = readAnsibleHosts(expandHome(String(path)), directory, { ...parsed, advice });
     return needsLayout && !isUnknown(hosts) ? toLayout(hosts) : hosts;
   },
 };

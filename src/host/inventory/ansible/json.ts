@@ -21,7 +21,7 @@ import {
   Secret,
   type VariableOrigin,
 } from "./inventory-value.ts";
-import { decryptInventoryData } from "./vault.ts";
+import { decryptInventoryData, type VaultOptions } from "./vault.ts";
 
 /** Distinguishes this format from a YAML inventory in JSON syntax, which has mappings where this format has lists. */
 export const isJsonInventory = (json: Json | undefined): json is JsonObject =>
@@ -47,10 +47,10 @@ export function addJsonInventory(
   location: string,
   {
     vaultPassword,
+    advice,
     isVaulted = false,
     isTrusted,
-  }: {
-    readonly vaultPassword?: string | undefined;
+  }: VaultOptions & {
     readonly isVaulted?: boolean;
     readonly isTrusted?: boolean | undefined;
   },
@@ -75,7 +75,7 @@ export function addJsonInventory(
       return new Map(listEntries(json).map(([key, value]) => [key, convert(value, origin)]));
     return vaultPassword === undefined
       ? encrypted
-      : new Secret(decryptInventoryData(json.__ansible_vault, vaultPassword, location));
+      : new Secret(decryptInventoryData(json.__ansible_vault, vaultPassword, location, advice));
   };
   const addVariables = ({ name, variables }: HostOrGroup, json: Json | undefined): void => {
     // A location without a line also keeps the template from reading files. See `restrictFiles`.

@@ -3,6 +3,7 @@
 import { type Plain, toPlain } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
 import { needsTrust, relaxesHostKeyCheck, secretSettings, unavailableSetting } from "../../login/index.ts";
+import { configurationInventoryAdvice } from "../inventory-advice.ts";
 import { InventoryError } from "../inventory-error.ts";
 import { connectionVariables } from "./connection-variables.ts";
 import { buildExecCommand, containerPlugins } from "./container-connections.ts";
@@ -39,7 +40,7 @@ const describesBecome = /^ansible_(become|sudo|su|doas)(_|$)/;
 export function convertLoginSettings(
   host: InventoryHost,
   values: Values,
-  { vaultPassword, isPreview, isUntrusted }: LoginConversionOptions,
+  { vaultPassword, isPreview, isUntrusted, advice = configurationInventoryAdvice }: LoginConversionOptions,
   problems: Set<string>,
 ): Values {
   const settings: Values = new Map([["address", host.name]]);
@@ -110,7 +111,7 @@ export function convertLoginSettings(
   if (!supportedPlugins.includes(plugin)) {
     const name = containsSecret(values.get("ansible_connection")) ? "" : ` "${plugin}"`;
     refuse(
-      `the host's ansible_connection${name} is not one of ${supportedPlugins.join(", ")}. Leave the host out of the circuit`,
+      `the host's ansible_connection${name} is not one of ${supportedPlugins.join(", ")}. ${advice.omitHost}`,
     );
   }
   if (refusal !== undefined) settings.set("transport", unavailableSetting(refusal));

@@ -18,7 +18,7 @@ import {
   SpelledNumber,
 } from "./inventory-value.ts";
 import { parseInteger } from "./python-literal.ts";
-import { decryptInventoryData } from "./vault.ts";
+import { decryptInventoryData, type VaultOptions } from "./vault.ts";
 
 /** Loads the `yaml` library on first use, to avoid the startup cost when no YAML files are read. */
 const yaml = (): typeof import("yaml") => require("yaml");
@@ -73,7 +73,7 @@ export class YamlFile {
   readonly #lines: LineCounter;
   readonly #document: Document;
   readonly #file: string;
-  readonly #vaultPassword: string | undefined;
+  readonly #vault: VaultOptions;
   readonly #isVaulted: boolean;
   /**
    * Maps each YAML alias to its anchor node. The map is built once, because the `yaml` library would search the whole
@@ -83,12 +83,12 @@ export class YamlFile {
   #nodes = 0;
 
   /** @param isVaulted whether `text` is the decrypted content of the file */
-  constructor(text: string, file: string, vaultPassword: string | undefined, isVaulted: boolean) {
+  constructor(text: string, file: string, vault: VaultOptions, isVaulted: boolean) {
     const { document, lines } = parseYamlDocument(text);
     this.#document = document;
     this.#lines = lines;
     this.#file = file;
-    this.#vaultPassword = vaultPassword;
+    this.#vault = vault;
     this.#isVaulted = isVaulted;
     this.root = { node: this.#document.contents, location: file, depth: 0 };
     const anchors = new Map<string, unknown>();
@@ -173,10 +173,12 @@ export class YamlFile {
         new Map([...this.entries(entry).values()].map((inner) => [inner.key ?? null, convert(inner)]))
       );
     }
-    if (node.tag === "!vault")
-      return this.#vaultPassword === undefined
+    if (node.tag === "!vault") {
+      const { vaultPassword, advice } = this.#vault;
+      return vaultPassword === undefined
         ? encrypted
-        : new Secret(decryptInventoryData(String(node.value), this.#vaultPassword, entry.location));
+        : new Secret(decryptInventoryData(String(node.value), vaultPassword, entry.location, advice));
+    }
     const value = scalarValue(node);
     if (isUnsafe || typeof value !== "string") return value;
     const location = this.#location(node.range?.[0] ?? 0);

@@ -10,7 +10,7 @@ import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { appendFile } from "../../../platform/files/write.ts";
 import { fingerprint, hashHostName, keyType } from "../../shell/ssh-keys.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
-import { HostError } from "../host-error.ts";
+import { circuitHostKeyAdvice, HostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { readText } from "../read-local-file.ts";
 import { parseCertificateKeys } from "./certificate.ts";
@@ -259,7 +259,7 @@ function unknownKeyError(
           `Compare the fingerprint with the output of "ssh-keygen -lf /etc/ssh/ssh_host_${/ed25519|ecdsa/.exec(keyType(key) ?? "")?.[0] ?? "rsa"}_key.pub" on the host, then add this line to ${file}:`,
           `    ${name} ${keyType(key)} ${key.toString("base64")}`,
           login.knownHostsCommandAt === undefined
-            ? 'If a circuit defines the host, you can instead set host_key or host_key_checking = "accept-new".'
+            ? (login.hostKeyAdvice ?? circuitHostKeyAdvice).alternative
             : `Alternatively, set transport = "openssh", which runs the KnownHostsCommand in ${login.knownHostsCommandAt}. Conn3x does not accept the key automatically, even with accept-new, because that command may return a different key for this host.`,
         ].join("\n");
   return new HostError(

@@ -2,6 +2,7 @@
  * @module Defines `Login`, the SSH connection settings of a host. It corresponds to an `ssh` block with all defaults
  * filled in.
  */
+import type { HostKeyAdvice } from "../host-error.ts";
 
 export type HostKeyChecking = "strict" | "accept-new" | "off";
 
@@ -114,6 +115,8 @@ export interface SshLoginSettings {
    * to provide it.
    */
   readonly refusalAdvice?: string;
+  /** The advice about an unknown host key, if no circuit defines the host. */
+  readonly hostKeyAdvice?: HostKeyAdvice | undefined;
   /** The settings that were filled in with defaults, and that `ssh_config` can therefore override. */
   readonly defaulted?: readonly (keyof SshLoginSettings)[];
   /**

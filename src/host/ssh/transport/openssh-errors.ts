@@ -85,7 +85,7 @@ function jumpHostError(login: SshLoginSettings, jumpHost: string, stderr: string
     error.code,
     login.host,
     `Cannot reach ${login.host} through its jump host: ${error.message}`,
-    jumpHostAdvice(error),
+    jumpHostAdvice(error, login.hostKeyAdvice),
   );
 }
 

@@ -108,7 +108,9 @@ async function acquireJumpHost(
 function wrapJumpHostError(login: EffectiveLoginSettings, error: unknown): unknown {
   if (!(error instanceof HostError) || error.code === "closed") return error;
   const message = `Cannot reach ${login.host} through its jump host: ${error.message}`;
-  return new HostError(error.code, login.host, message, jumpHostAdvice(error), false, { cause: error });
+  return new HostError(error.code, login.host, message, jumpHostAdvice(error, login.hostKeyAdvice), false, {
+    cause: error,
+  });
 }
 
 function collectWarnings({ login, via }: JumpHostRoute): readonly string[] {

@@ -46,11 +46,15 @@ function catchBoundaryError<T>(path: string, read: () => T): T | FunctionError {
 const readDeniedError = (path: string, error: unknown): FunctionError =>
   functionError(`failed to read ${JSON.stringify(path)}: ${(error as Error).message}`, 0);
 
+const resourceFileAdvice =
+  "; this function works only with files that exist before planning starts, so if a resource in this configuration creates this file you must instead obtain this result from an attribute of that resource";
+
 /** Calls `read` with the absolute path of a file, and converts a failure to a function error. */
 function accessFile<T>(
   baseDirectory: string,
   path: string,
   read: (absolute: string) => T,
+  missingFileAdvice = resourceFileAdvice,
 ): T | FunctionError {
   try {
     return read(resolveReadablePath(baseDirectory, path));
@@ -61,29 +65,37 @@ function accessFile<T>(
     if (code === "EINVAL") return functionError(`${JSON.stringify(path)} is not a regular file`, 0);
     if (code !== "ENOENT" && code !== "ENOTDIR")
       return functionError(`failed to read ${JSON.stringify(path)} (${code})`, 0);
-    return functionError(
-      `no file exists at ${JSON.stringify(path)}; this function works only with files that exist before planning starts, so if a resource in this configuration creates this file you must instead obtain this result from an attribute of that resource`,
-      0,
-    );
+    return functionError(`no file exists at ${JSON.stringify(path)}${missingFileAdvice}`, 0);
   }
 }
 
 /** The size limit of a file that becomes a string. Its Base64 form must also fit V8's limit of 512 MiB for strings. */
 const maximumFileMebibytes = 256;
 
-const readBytes = (baseDirectory: string, path: string): Buffer | FunctionError =>
-  accessFile(baseDirectory, path, (absolute) =>
-    (statSync(absolute, { throwIfNoEntry: false })?.size ?? 0) <= maximumFileMebibytes * 2 ** 20
-      ? readRegularSync(absolute)
-      : functionError(
-          `${JSON.stringify(path)} is larger than the limit of ${maximumFileMebibytes} MiB; to copy a file of any size to a host, use the "source" setting of a file step`,
-          0,
-        ),
+const readBytes = (baseDirectory: string, path: string, missingFileAdvice?: string): Buffer | FunctionError =>
+  accessFile(
+    baseDirectory,
+    path,
+    (absolute) =>
+      (statSync(absolute, { throwIfNoEntry: false })?.size ?? 0) <= maximumFileMebibytes * 2 ** 20
+        ? readRegularSync(absolute)
+        : functionError(
+            `${JSON.stringify(path)} is larger than the limit of ${maximumFileMebibytes} MiB; to copy a file of any size to a host, use the "source" setting of a file step`,
+            0,
+          ),
+    missingFileAdvice,
   );
 
-/** Reads a UTF-8 file. If the file cannot be read or decoded, returns an error that points to the path argument. */
-export function readText(baseDirectory: string, path: string): string | FunctionError {
-  const bytes = readBytes(baseDirectory, path);
+/**
+ * Reads a UTF-8 file. If the file cannot be read or decoded, returns an error that points to the path argument.
+ * @param missingFileAdvice the text that follows the path in the error about a missing file
+ */
+export function readText(
+  baseDirectory: string,
+  path: string,
+  missingFileAdvice?: string,
+): string | FunctionError {
+  const bytes = readBytes(baseDirectory, path, missingFileAdvice);
   if ("error" in bytes) return bytes;
   return (
     tryDecodeUtf8(bytes) ??
