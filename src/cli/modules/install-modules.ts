@@ -85,7 +85,7 @@ async function loadAll({
     const { address } = wanted;
     const pin = installed.get(address);
     if (pin !== undefined) return getPackageDirectory(pin.name);
-    if (!pending.has(address)) pending.set(address, { package: wanted, call });
+    pending.getOrInsert(address, { package: wanted, call });
     return failed.get(address) ?? errorDiagnostic("module-not-installed", "Module not installed", address);
   };
   const root = await loadConfiguration(".", { kinds, locatePackage });

@@ -149,8 +149,9 @@ export class ProgressLog {
     const isHidden = this.#quiet.has(event.subject.address) && !hasRun(event);
     if (!isHidden && describeResult(event, this.#options) !== undefined) {
       group.results.push(event);
-      if (!this.#held.has(group))
-        this.#held.set(group, setTimeout(() => this.#release(group), reportIntervalMs).unref());
+      this.#held.getOrInsertComputed(group, () =>
+        setTimeout(() => this.#release(group), reportIntervalMs).unref(),
+      );
     }
     this.#end(group, event.subject);
   }

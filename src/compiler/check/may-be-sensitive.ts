@@ -29,8 +29,14 @@ export function createSensitivityTest(
   const isSensitiveLocal = memoiseLocalAnalysis(expressions, (local) => test(local), true);
   const results = new Map<Expression | ModuleCall, boolean>();
   /** Remembers a result, and ends a cycle of references. */
-  const once = (key: Expression | ModuleCall, compute: () => boolean): boolean =>
-    results.get(key) ?? results.set(key, true).set(key, compute()).get(key)!;
+  const once = (key: Expression | ModuleCall, compute: () => boolean): boolean => {
+    const known = results.get(key);
+    if (known !== undefined) return known;
+    results.set(key, true);
+    const result = compute();
+    results.set(key, result);
+    return result;
+  };
 
   function hasSensitiveOutput(call: ModuleCall): boolean {
     if (call.configuration === undefined) return true;

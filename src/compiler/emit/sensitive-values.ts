@@ -47,7 +47,7 @@ export function buildSensitiveValues(
   const kind = findKind(address);
   // With the start of the step's own range, the argument would receive the step's comments.
   const build = buildAt({ ...range, start: range.end });
-  const parts = new Map<string, readonly Expression[]>();
+  const parts = new Map<string, Expression[]>();
   for (const item of body.items) {
     const name = item.kind === "attribute" ? item.name : (item.labels[0]?.value ?? item.type);
     const isOwn = kind?.settings[name] ?? (name === "ssh" ? undefined : kind?.schema.blocks[name]);
@@ -56,7 +56,7 @@ export function buildSensitiveValues(
     const found = listValues(item)
       .flatMap(splitValue)
       .filter((part) => mayBeSensitive(part, forEach));
-    if (found.length > 0) parts.set(name, [...(parts.get(name) ?? []), ...found]);
+    if (found.length > 0) parts.getOrInsert(name, []).push(...found);
   }
   const encoded = build.call("jsonencode", build.path("value"));
   const select = (values: readonly Expression[]) =>

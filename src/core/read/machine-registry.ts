@@ -156,9 +156,8 @@ export function createMachineRegistry(): MachineRegistry {
     registered.add(session);
     const running = (await tryGetIdentity(session))?.running;
     if (running === undefined) return undefined;
-    const first = known.get(running);
-    if (first === undefined) known.set(running, session);
-    return first === undefined || isSameAddress(first, session)
+    const first = known.getOrInsert(running, session);
+    return first === session || isSameAddress(first, session)
       ? undefined
       : duplicateMachineWarning(first, session);
   };

@@ -21,7 +21,7 @@ export function changingDependencies(
   if (instance.accesses.length === 0) return [];
   const among = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const { resource } of instance.accesses) {
-    if (!among.has(resource)) among.set(resource, indexChangingInstances(listPlanned(resource)));
+    among.getOrInsertComputed(resource, () => indexChangingInstances(listPlanned(resource)));
   }
   return findReferencedInstances(instance, among)
     .map(({ subject, decision }) => ({

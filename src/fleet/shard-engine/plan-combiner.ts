@@ -108,7 +108,7 @@ export class PlanCombiner {
   #register(change: PlannedChange, families: ShardPlan["families"], unchangedHosts: Set<string>): boolean {
     const { circuit, host, role, decision } = change;
     const member = `${circuit} ${host}`;
-    if (!this.#members.has(member)) this.#members.set(member, { circuit, host });
+    this.#members.getOrInsert(member, { circuit, host });
     if (decision.action === "delete") return true;
     const resource = getResourceAddress(change);
     if (decision.action !== "none") {

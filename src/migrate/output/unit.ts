@@ -136,7 +136,7 @@ export class Unit {
     if (isTrivial || dependsOnItem(value) || dependsOnChange(value)) return value;
     const key = `${wanted} ${source}`;
     const name = this.#localsBySource.getOrInsertComputed(key, () => this.#claimLocalName(wanted));
-    if (!this.locals.has(name)) this.locals.set(name, { value, comments });
+    this.locals.getOrInsert(name, { value, comments });
     return { ...description, source: `local.${name}` };
   }
 

@@ -67,10 +67,9 @@ function createFileReader(): (file: string) => readonly string[] {
   const files = new Map<string, readonly string[]>();
   return (file) => {
     try {
-      if (!files.has(file)) files.set(file, readRegularSync(file).toString("utf8").split("\n"));
+      return files.getOrInsertComputed(file, () => readRegularSync(file).toString("utf8").split("\n"));
     } catch {
-      files.set(file, []);
+      return files.getOrInsert(file, []);
     }
-    return files.get(file)!;
   };
 }
