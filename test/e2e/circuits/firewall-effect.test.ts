@@ -173,6 +173,19 @@ describeLab("the effect of a firewall", { timeout: 900_000 }, () => {
         "ufw delete allow in on host0; ufw allow in on host0 to any port 8081",
         undefined,
       );
+      const { address } = lab.hosts[0];
+      const network = address.replace(/\d+$/, "0/24");
+      for (const [rule, cause] of [
+        [`allow in on host0 to ${address}`, `-d ${address}/32 -i host0 -j ACCEPT`],
+        [`allow to ${address}`, `-d ${address}/32 -j ACCEPT`],
+        [`allow to ${network}`, `-d ${network} -j ACCEPT`],
+        ["limit in on host0", "-A ufw-user-input -i host0 -j ufw-user-limit-accept"],
+        ["allow to 198.51.100.1", undefined],
+        [`allow in on wg0 to ${address}`, undefined],
+      ] as const) {
+        await project.expectVerdict(`ufw ${rule}`, cause);
+        await sh(`ufw delete ${rule}`);
+      }
       await project.expectVerdict("iptables -I INPUT -i host+ -j ACCEPT", "-i host+");
       await project.expectVerdict("iptables -R INPUT 1 ! -i wg0 -j ACCEPT", "! -i wg0");
       await project.expectVerdict("iptables -R INPUT 1 ! -i host0 -j ACCEPT", undefined);

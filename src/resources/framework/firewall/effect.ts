@@ -101,6 +101,9 @@ function findDecisions(
       const certain = isCertain && (!one.isConditional || mayOpenUplink);
       const named = hasPort || one.text.includes("dport") || one.rules.some(getPortlessProtocol);
       const decision = one.targets.map((target) => walk(target, certain, named)).find(Boolean);
+      // The user's `ufw limit` rule is the jump, and its target is a fixed part of ufw.
+      if (decision && /^ufw6?-user-limit-accept$/.test(one.targets[0]!))
+        return { ...decision, text: one.text };
       if (decision || (!one.isConditional && ["return", "goto"].includes(one.verdict))) return decision;
       const agrees = named && isBlocking(one.rules[0]) === isBlocking(rule);
       if (one.verdict in actionByVerdict && (certain || agrees)) return one;

@@ -2,14 +2,15 @@
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import type { Sections } from "../query-output-sections.ts";
 import { findPortlessProtocol } from "./protocols.ts";
-import { actionByVerdict, type FirewallRule } from "./rule.ts";
+import { actionByVerdict, coversRule, type FirewallRule } from "./rule.ts";
 import uplinksQuery from "./uplinks.sh";
 
 /** A script fragment that prints the ruleset. Without counters and the elements of named sets, nft's part stays small. */
 export const rulesetScript: Script = script`c3x_section iptables "$(iptables-save 2>/dev/null)"
 c3x_section ip6tables "$(ip6tables-save 2>/dev/null)"
 c3x_section nftables "$(nft -s -t list ruleset 2>/dev/null)"
-c3x_section uplinks "$(${raw(uplinksQuery)})"`;
+c3x_section uplinks "$(${raw(uplinksQuery)})"
+c3x_section addresses "$(ip -o address show scope global 2>/dev/null)"`;
 
 export interface Statement {
   readonly text: string;
@@ -20,7 +21,7 @@ export interface Statement {
   readonly targets: readonly string[];
   /** Whether the statement has any other match, such as an interface or a named set. */
   readonly isConditional: boolean;
-  /** Whether that other match is only an interface on which connections from any address arrive. */
+  /** Whether that other match is only an interface on which connections from any address arrive, or its address. */
   readonly matchesUplink?: boolean;
 }
 
@@ -32,10 +33,26 @@ export interface Table {
   readonly inputs: Map<string, Statement>;
 }
 
+/** An interface on which connections from any address arrive. */
+interface Uplink {
+  readonly name: string;
+  readonly addresses: readonly string[];
+}
+
+function parseUplinks(sections: Sections): readonly Uplink[] {
+  const names = sections.lines("uplinks").filter((name) => name !== "");
+  const addresses = new Map<string, string[]>(names.map((name) => [name, []]));
+  for (const line of sections.lines("addresses")) {
+    const [, name = "", address = ""] = /^\d+: (\S+) +inet6? ([^\s/]+)/.exec(line) ?? [];
+    addresses.get(name)?.push(address);
+  }
+  return [...addresses].map(([name, addresses]) => ({ name, addresses }));
+}
+
 /** Parses the output of {@link rulesetScript}. */
 export function parseRuleset(sections: Sections): readonly Table[] {
   const tables: Table[] = [];
-  const uplinks = sections.lines("uplinks").filter((name) => name !== "");
+  const uplinks = parseUplinks(sections);
   let chain = "";
   for (const program of ["iptables", "ip6tables", "nftables"])
     for (const line of sections.lines(program)) {
@@ -62,15 +79,41 @@ const interfaceMatch = /(?<!\S)(?:(?<not>! )?-i|iif(?:name)?(?<unequal> !=)?) (?
 const isNamedBy = (name: string, pattern: string): boolean =>
   /[+*]$/.test(pattern) ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
-function parseChainStatement(text: string, uplinks: readonly string[]): Statement {
-  const statement = parseStatement(text);
+/** Matches the test of the destination address, in the syntax of iptables or nft, unless it is negated. */
+const destinationMatch = /(?<!\S)(?<!! )(?:-d|ip6? daddr) (?<networks>\{[^}]*\}|[\da-f.:/]+(?!\S))/;
+
+const listElements = (set: string): readonly string[] => set.match(/[^\s{},"]+/g) ?? [];
+
+/** Checks whether a statement's test of the interface, if it has one, certainly matches an uplink. */
+function matchesInterface(text: string, { name }: Uplink): boolean {
   const { not, unequal, names } = interfaceMatch.exec(text)?.groups ?? {};
-  if (names === undefined || names.startsWith("@") || names === "vmap") return statement;
-  const patterns = names.match(/[^\s{},"]+/g) ?? [];
+  if (names === undefined) return true;
+  if (names.startsWith("@") || names === "vmap") return false;
   const isNegated = (not ?? unequal) !== undefined;
-  const isMatched = (uplink: string) => patterns.some((pattern) => isNamedBy(uplink, pattern)) !== isNegated;
+  return listElements(names).some((pattern) => isNamedBy(name, pattern)) !== isNegated;
+}
+
+/** Checks whether a statement's test of the destination, if it has one, matches an address of an uplink. */
+function matchesDestination(text: string, { addresses }: Uplink): boolean {
+  const networks = destinationMatch.exec(text)?.groups?.networks;
+  if (networks === undefined) return true;
+  const toRule = (source: string): FirewallRule => ({
+    action: "allow",
+    source,
+    port: undefined,
+    protocol: undefined,
+  });
+  const contains = (network: string, address: string) => coversRule(toRule(network), toRule(address));
+  return listElements(networks).some((network) => addresses.some((address) => contains(network, address)));
+}
+
+function parseChainStatement(text: string, uplinks: readonly Uplink[]): Statement {
+  const statement = parseStatement(text);
+  const rest = text.replace(interfaceMatch, "").replace(destinationMatch, "");
+  if (rest === text) return statement;
+  const isMatched = (uplink: Uplink) => matchesInterface(text, uplink) && matchesDestination(text, uplink);
   if (!uplinks.some(isMatched)) return statement;
-  return { ...statement, matchesUplink: !parseStatement(text.replace(interfaceMatch, "")).isConditional };
+  return { ...statement, matchesUplink: !parseStatement(rest).isConditional };
 }
 
 const toNftSyntax = (rule: string): string =>
