@@ -4,12 +4,23 @@
 # Prints the merged configuration in $c3x_copy. It is sorted, because the order of the files also orders the merged lists.
 c3x_print_netplan_values() { netplan get --root-dir "$c3x_copy" | sort; }
 
+# c3x_outrank_generated PATH
+# netplan generates a .network file for each ID in PATH, which can lose to the file of another ID or to any earlier file.
+c3x_outrank_generated() {
+  for c3x_generated in /run/systemd/network/10-netplan-*.network; do
+    c3x_id=${c3x_generated#*/10-netplan-}
+    grep -Eq "^([^#]*[[:space:]{,])?[\"']?${c3x_id%.network}[\"']?[[:space:]]*:" "$1" || continue
+    (c3x_outrank_networkd "$c3x_generated")
+  done
+}
+
 # c3x_outrank_netplan PATH
 # A file with a later name overrides a value if the merged configuration changes when PATH is read after that file.
 c3x_outrank_netplan() {
   command -v netplan >/dev/null || return
   c3x_own=${1##*/}
   if [ -e "/run/netplan/$c3x_own" ]; then printf '%s\n' "/run/netplan/$c3x_own"; return; fi
+  c3x_outrank_generated "$1"
   c3x_create_netplan_root || return
   c3x_copy_netplan_files
   c3x_moved=$c3x_copy$1

@@ -13,27 +13,37 @@ interface Ranking {
   /** The shell function that finds the other file. */
   readonly find: string;
   /** Completes a sentence that starts with the other file, and gives the next step. */
-  readonly explanation: string;
+  readonly explain: (other: string) => string;
+}
+
+const firstMatch =
+  "configures the interface instead of this file, because systemd-networkd uses the first match.";
+
+function explainNetplanRank(other: string): string {
+  if (other.endsWith(".yaml"))
+    return "overrides a value of this file, because netplan reads it later. Give this file a name that sorts after it, or remove the other file.";
+  const id = /^\/run\/systemd\/network\/10-netplan-(.+)\.network$/.exec(other)?.[1];
+  if (id === undefined)
+    return `${firstMatch} Remove the other file, or give it a name that sorts after "10-netplan".`;
+  return `${firstMatch} netplan generates it from the definition with the ID "${excerpt(id)}". Use that ID in this file, or remove that definition.`;
 }
 
 const rankings: readonly Ranking[] = [
   {
     paths: /^\/etc\/netplan\/[^/]+\.yaml$/,
     find: "c3x_outrank_netplan",
-    explanation:
-      "overrides a value of this file, because netplan reads it later. Give this file a name that sorts after it",
+    explain: explainNetplanRank,
   },
   {
     paths: /^\/etc\/systemd\/network\/[^/]+\.network$/,
     find: "c3x_outrank_networkd",
-    explanation:
-      "configures the interface instead of this file, because systemd-networkd uses the first match. Give this file a name that sorts before it",
+    explain: () => `${firstMatch} Give this file a name that sorts before it, or remove the other file.`,
   },
   {
     paths: /^\/etc\/(?:NetworkManager\/system-connections\/|sysconfig\/network-scripts\/ifcfg-)[^/]+$/,
     find: "c3x_outrank_profile",
-    explanation:
-      "has a higher autoconnect-priority, so NetworkManager activates it instead of this profile at the next boot. Raise the priority of this profile, up to 999",
+    explain: () =>
+      "has a higher autoconnect-priority, so NetworkManager activates it instead of this profile at the next boot. Raise the priority of this profile, up to 999, or remove the other file.",
   },
 ];
 
@@ -53,7 +63,7 @@ ${ranking.find} ${removeExtraSlashes(path)}
 /** Returns a warning if {@link queryOutrankingFile} has found another file. */
 export function warnOfOutrankingFile(path: string, other: string | undefined): readonly Diagnostic[] {
   if (!other) return [];
-  const detail = `${excerpt(other)} ${findRanking(path)!.explanation}, or remove the other file.`;
+  const detail = `${excerpt(other)} ${findRanking(path)!.explain(other)}`;
   const warning = warningAt("path", "network-file-overridden", "Another file overrides this one", detail);
   return [{ ...warning, key: pathKey(other) }];
 }
