@@ -155,7 +155,7 @@ describeLab("diagnostic codes about paths", () => {
   const homeless = (settings: string): DiagnosticCase => ({
     setUp: "useradd homeless",
     settings: `user = "homeless"; ${settings}`,
-    detail: "its home directory does not exist",
+    detail: "does not exist on the host. Declare the user in an earlier user step with create_home = true",
     cleanUp: "userdel homeless",
   });
   triggers("authorized_key", "home-directory-not-found", homeless(key));

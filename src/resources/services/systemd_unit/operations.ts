@@ -32,7 +32,7 @@ export function checkUnitFiles(name: string, { unit, files }: UnitFacts): Diagno
       `The unit ${name} requires systemd, which is not running on the host. If you are building an image, set image = true on the host. Otherwise, use a file, service or cron step for this host.`,
     );
   if (unit.user && !unit.user.home) {
-    const detail = `The unit ${name} cannot be written, because the user ${unit.user.name} or its home directory does not exist on the host. Create both in an earlier user step with create_home = true. If the account already exists, create its home with a directory step that sets owner = "${unit.user.name}".`;
+    const detail = `The unit ${name} cannot be written, because the user ${unit.user.name} or its home directory does not exist on the host. Declare the user in an earlier user step with create_home = true.`;
     return errorAt("user_scope", "home-directory-not-found", "Home directory not found", detail);
   }
   if (!files.some(({ file }) => file?.link)) return undefined;

@@ -264,7 +264,7 @@ export function editSshFile(
   const content = joinLines(edit(facts.lines));
   if (content.equals(facts.content ?? Buffer.alloc(0))) return [];
   if (path === undefined) {
-    const detail = `The file ${location} cannot be written, because the user or its home directory does not exist on the host. Create both in an earlier step.`;
+    const detail = `The file ${location} cannot be written, because the user or its home directory does not exist on the host. Declare the user in an earlier user step with create_home = true.`;
     return [asRefusal({ code: "home-directory-not-found", summary: "Home directory not found", detail })];
   }
   if (facts.content !== undefined)
