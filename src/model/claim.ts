@@ -35,6 +35,8 @@ export interface Claim {
    * it returns the whole content, or undefined if the step tolerates no edit.
    */
   readonly edit?: ((content: Buffer) => Buffer | undefined) | undefined;
+  /** Returns the step's own error if `edit` refuses the content only for the position that the part would have in it. */
+  readonly checkPosition?: ((content: Buffer) => PositionProblem | undefined) | undefined;
   /** Returns the content of the file after the step's removal, or undefined if that would be refused. Conn3x sets it. */
   readonly undo?: ((content: Buffer) => Buffer | undefined) | undefined;
   /** Whether the key names the step's own object, as its ID does. The object is kept while another step claims it. */
@@ -91,6 +93,13 @@ export const hasFileType = ({ key, value = "" }: Claim, ...types: readonly strin
 /** Checks whether a claim is on a part of a file. Its key only names the part, so it is compared by its edit. */
 export const isFilePart = ({ key, edit }: Claim): boolean =>
   edit !== undefined && getProperty(key) === undefined;
+
+/** The error of a step whose part of a file would be in the wrong position. */
+export interface PositionProblem {
+  readonly code: string;
+  readonly summary: string;
+  readonly detail: string;
+}
 
 /** Checks whether a claim adds a part to a file, rather than deleting one. */
 export const addsFilePart = (claim: Claim): boolean => isFilePart(claim) && claim.role !== "forbids";

@@ -3,7 +3,7 @@
  * cover all kinds: {@link contradicts} compares claims whose keys overlap, and the edits of one file are run on a copy of it.
  */
 
-import { type Claim, expandEntries, getConfiguredKey, isFilePart } from "./claim.ts";
+import { type Claim, expandEntries, getConfiguredKey, isFilePart, type PositionProblem } from "./claim.ts";
 import { HostModel, precedes, type Step, type StepClaim } from "./host-model.ts";
 import { getFileKey, getKeyPath, getObjectKey, getProperty, isSameKey, type Key } from "./key.ts";
 
@@ -18,6 +18,8 @@ export interface Conflict<S extends Step> {
   readonly reason: "forbidden" | "unlisted" | "values" | "edits";
   readonly first: StepClaim<S>;
   readonly second: StepClaim<S>;
+  /** Set if both edits could hold, but the first one makes the position of the second one wrong. */
+  readonly positionProblem?: PositionProblem | undefined;
 }
 
 /** What the search must know about steps besides their claims. */
@@ -162,9 +164,11 @@ export class ConflictFinder<S extends Step> {
       if (changing === undefined || edits.every(({ step }) => step === changing.step)) return [];
       const content =
         edits.length > claims.length * maxEditsPerAddition ? undefined : this.#context.getContent(edits);
-      const pair = content && findIncompatibleEdits(edits, content);
-      if (pair === undefined || !canConflict(...pair) || !pair.some(({ step }) => added.has(step))) return [];
-      return [{ reason: "edits", first: pair[0], second: pair[1] }];
+      const conflict = content && findIncompatibleEdits(edits, content);
+      if (conflict === undefined) return [];
+      const { first, second } = conflict;
+      const isNew = added.has(first.step) || added.has(second.step);
+      return isNew && canConflict(first, second) ? [conflict] : [];
     });
   }
 }
@@ -199,21 +203,28 @@ function overwritesEdit(whole: Claim, part: Claim): boolean {
 }
 
 /** Returns two edits of a file that undo or prevent each other, in the order in which they run. */
-function findIncompatibleEdits<E extends StepClaim>(
-  edits: readonly E[],
+function findIncompatibleEdits<S extends Step>(
+  edits: readonly StepClaim<S>[],
   content: Buffer,
-): readonly [E, E] | undefined {
+): Conflict<S> | undefined {
   // A step has more predecessors than every step that it depends on.
-  const rank = ({ step }: E) => step.order?.predecessors.length ?? 0;
+  const rank = ({ step }: StepClaim<S>) => step.order?.predecessors.length ?? 0;
   const ordered = edits.toSorted((a, b) => rank(a) - rank(b));
   // An edit that the file refuses may be prevented by the part that another step has already written.
-  const isRefused = ({ step, claim }: E) => step.isChanging && claim.edit!(content) === undefined;
-  return runEdits(ordered, content) ?? (ordered.some(isRefused) ? runEdits(ordered, empty) : undefined);
+  const isRefused = ({ step, claim }: StepClaim<S>) => step.isChanging && claim.edit!(content) === undefined;
+  const conflict = runEdits(ordered, content);
+  if (conflict !== undefined || !ordered.some(isRefused)) return conflict;
+  const inEmptyFile = runEdits(ordered, empty);
+  // A position in an empty file proves nothing about the real file, which the step checks itself.
+  return inEmptyFile?.positionProblem === undefined ? inEmptyFile : undefined;
 }
 
 /** Applies edits in order, and returns the first two that cannot both hold. */
-function runEdits<E extends StepClaim>(editors: readonly E[], original: Buffer): readonly [E, E] | undefined {
-  const applied: { readonly editor: E; readonly content: Buffer }[] = [];
+function runEdits<S extends Step>(
+  editors: readonly StepClaim<S>[],
+  original: Buffer,
+): Conflict<S> | undefined {
+  const applied: { readonly editor: StepClaim<S>; readonly content: Buffer }[] = [];
   let content = original;
   for (const editor of editors) {
     const edit = editor.claim.edit!;
@@ -222,13 +233,20 @@ function runEdits<E extends StepClaim>(editors: readonly E[], original: Buffer):
       content = edited;
       applied.push({ editor, content });
     } else if (edit(original) !== undefined) {
-      return [applied.find((one) => edit(one.content) === undefined)!.editor, editor];
+      const first = applied.find((one) => edit(one.content) === undefined)!.editor;
+      return {
+        reason: "edits",
+        first,
+        second: editor,
+        positionProblem: editor.claim.checkPosition?.(content),
+      };
     }
   }
   for (const [i, { editor, content: afterOwnEdit }] of applied.entries()) {
     const holdsIn = (text: Buffer) => editor.claim.edit!(text)?.equals(text) === true;
     if (afterOwnEdit === content || holdsIn(content) || !holdsIn(afterOwnEdit)) continue;
-    return [editor, applied.slice(i + 1).find((later) => !holdsIn(later.content))!.editor];
+    const second = applied.slice(i + 1).find((later) => !holdsIn(later.content))!.editor;
+    return { reason: "edits", first: editor, second };
   }
   return undefined;
 }

@@ -13,7 +13,7 @@ import type { ModelStep } from "../claims/model-step.ts";
 
 /** Returns an error that names both steps and their object. It shows no value other than a file type. */
 export function conflictError(conflict: Conflict<ModelStep>): Diagnostic {
-  const { first, second } = conflict;
+  const { first, second, positionProblem } = conflict;
   // The setting that extends a claim is the one to which an exception can be added.
   const { step, claim } = first.claim.scope === undefined ? second : first;
   const { type, after, subject, range } = step.instance;
@@ -22,14 +22,22 @@ export function conflictError(conflict: Conflict<ModelStep>): Diagnostic {
   const remedy = [...remedies].join(" ") || generalRemedy;
   const name = stepName(subject);
   const attribute = kinds.get(type)!.schema.attributes[claim.setting];
+  const location = {
+    ...(range && { address: subject.address, range, ...(name !== undefined && { stepName: name }) }),
+    ...(attribute && isConfigurable(attribute) && { attribute: at(claim.setting) }),
+  };
+  const host = formatEndpoint(getEndpoint(getSshBlock(after))!);
+  // The step's own error contains the path.
+  if (positionProblem !== undefined && !hasSensitiveKey(second)) {
+    const { code, summary, detail } = positionProblem;
+    const cause = `This error occurs on ${host} once ${describeStep(first)} has edited the file.`;
+    return errorDiagnostic(code, summary, `${detail} ${cause}`, location);
+  }
   return errorDiagnostic(
     "conflicting-claims",
     "Steps contradict each other",
-    `On ${formatEndpoint(getEndpoint(getSshBlock(after))!)}, ${problem}. The host cannot satisfy both steps. ${remedy}${adviseOnLaterEdit(conflict)}`,
-    {
-      ...(range && { address: subject.address, range, ...(name !== undefined && { stepName: name }) }),
-      ...(attribute && isConfigurable(attribute) && { attribute: at(claim.setting) }),
-    },
+    `On ${host}, ${problem}. The host cannot satisfy both steps. ${remedy}${adviseOnLaterEdit(conflict)}`,
+    location,
   );
 }
 

@@ -64,3 +64,26 @@ test("refuses a Match line above global options", () => {
   );
   expect(block.edit(config, { ...first, content: `Match User c\n${option}\nMatch all` })).toContain(config);
 });
+
+test.each(["^Match", "^#?Match", "^Match User a", "BOF"])(
+  "insert_before = %j does not name a block",
+  (anchor) => {
+    const old = "PasswordAuthentication yes\n";
+    const text = `#${old}Match User a\n`;
+    const before = { insert_before: anchor };
+    for (const regexp of ["^#?PasswordAuthentication", "^PasswordAuthentication"])
+      expect(line.edit(`${text}${old}`, { ...before, regexp })).toMatch(refusal);
+    expect(block.edit(`${text}# BEGIN a\n${old}# END a\n`, before)).toMatch(refusal);
+  },
+);
+
+test("suggests insert_before only if that would put the option above the blocks", () => {
+  const advice = 'insert_before = "^Match"';
+  for (const kind of [line, block]) {
+    expect(kind.edit(config)).toContain(advice);
+    expect(kind.edit(config.toLowerCase())).not.toContain(advice);
+    expect(kind.edit(config, { insert_before: "^Match", insert_match: "last" })).not.toContain(advice);
+  }
+  expect(line.edit(`${config}#${option}\n`, { regexp: "Password" })).not.toContain(advice);
+  expect(block.edit(`${config}# BEGIN a\nUseDNS no\n# END a\n`)).not.toContain(advice);
+});

@@ -280,6 +280,8 @@ export interface Refusal {
   readonly failureCause?: FailureCause;
   /** See `Diagnostic.dependsOn`. */
   readonly dependsOn?: NonNullable<Diagnostic["dependsOn"]>;
+  /** Whether an edit is refused only for its position in the file. See `Claim.checkPosition`. */
+  readonly isAboutPosition?: true;
 }
 
 /**

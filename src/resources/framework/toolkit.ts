@@ -165,6 +165,7 @@ export {
   tryEdit,
   decodeForEditing,
   EditError,
+  PositionError,
   type TextFile,
   getFileText,
   redactPrivateText,

@@ -43,6 +43,30 @@ describeLab("sshd", () => {
     expect(await readGlobalValue()).toBe("maxauthtries 4\n");
   });
 
+  test.each<[string, PlainObject]>([
+    ["line", { line: option }],
+    ["line", { line: option, insert_before: "^Match" }],
+    ["block", { name: "a", marker: "# {mark}", content: option }],
+    ["block", { name: "a", marker: "# {mark}", content: option, insert_before: "^Match" }],
+  ])("a %s step with %j warns exactly while its option is in a Match block", async (kind, settings) => {
+    await edit(`${matchBlock}; ${append(`# BEGIN\\n${option}\\n# END`)}`);
+    const adopted = await apply(kind, { path, ...settings });
+    expect(await edit("sshd -T -C user=plain | grep ^maxauthtries")).toBe("maxauthtries 6\n");
+    expect((await driver(kind).read(adopted)).diagnostics).toMatchObject([{ code: "line-misplaced" }]);
+
+    await edit("sed -i '/^# BEGIN$/i Match all' sshd_config");
+    expect(await edit("sshd -T -C user=plain | grep ^maxauthtries")).toBe("maxauthtries 4\n");
+    expect((await driver(kind).read(adopted)).diagnostics).toEqual([]);
+  });
+
+  test("a line step with insert_before does not rewrite the exception in a Match block", async () => {
+    await edit(append("Match User plain\\nPasswordAuthentication yes"));
+    const settings = { regexp: "^#?PasswordAuthentication", line: "PasswordAuthentication no" };
+    expect(await planProblems("line", { path, ...settings, insert_before: "^Match" })).toMatchObject([
+      { severity: "error", detail: expect.stringContaining("has a Match block") },
+    ]);
+  });
+
   test.each([
     [
       append("Match all\\nPasswordAuthentication yes"),

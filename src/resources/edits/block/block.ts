@@ -20,7 +20,7 @@ import {
   filePartHooks,
   splitImportId,
 } from "../../framework/index.ts";
-import { blockPart, formatMarkers, splitContentLines } from "./edit.ts";
+import { blockPart, formatMarkers, splitContentLines, warnIfInMatchBlock } from "./edit.ts";
 import { type BlockSettings, blockSettings } from "./schema.ts";
 
 const file = filePartHooks(blockPart);
@@ -45,6 +45,11 @@ export const blockKind = defineStep({
   occupies: {
     ...file.occupies,
     id: { from: ["path", "name"], format: ({ settings }) => `${settings.path}:${settings.name}` },
+  },
+  read: {
+    ...file.read,
+    warnings: ({ settings, facts: { content } }) =>
+      content === undefined || settings.state === "absent" ? [] : warnIfInMatchBlock(settings, content),
   },
   plan: {
     ...file.plan,

@@ -1,14 +1,17 @@
 import {
+  type Diagnostic,
   EditError,
   type FilePart,
+  type InsertPositionSettings,
   insertionIndex,
   joinLines,
   spliceLines,
   splitLines,
   splitText,
   type TextLine,
+  tryEdit,
 } from "../../framework/index.ts";
-import { checkMatchBlocks, editsSshdConfig } from "../sshd-match-blocks.ts";
+import { checkMatchBlocks, editsSshdConfig, warnOfUnnamedMatchBlock } from "../sshd-match-blocks.ts";
 
 export const defaultMarker = "# {mark} {name} (managed by Conn3x)";
 
@@ -60,6 +63,19 @@ function findMarkers(
   throw new EditError(
     `has unpaired markers for this block (BEGIN ${describeLines(begins)}; END ${describeLines(ends)}), so Conn3x cannot determine which lines belong to the block. Repair or remove the markers`,
   );
+}
+
+/** Warns if sshd's configuration has the block inside a `Match` block that the step does not name. */
+export function warnIfInMatchBlock(
+  block: BlockMarkerSettings & InsertPositionSettings & { readonly path: string },
+  file: Buffer,
+): readonly Diagnostic[] {
+  if (!editsSshdConfig(block)) return [];
+  const lines = splitText(file);
+  const range = tryEdit(() => findMarkers(lines, block));
+  if (range === undefined || range instanceof EditError) return [];
+  const texts = lines.map(({ text }) => text);
+  return warnOfUnnamedMatchBlock(texts, [range[0] + 1, range[1]], block, "content");
 }
 
 /** The functions that find, write and remove a block of lines between BEGIN and END markers in a text file. */

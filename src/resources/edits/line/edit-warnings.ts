@@ -14,7 +14,7 @@ import {
   warnAboutHardLinks,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { editsSshdConfig, findUnnamedMatchBlock } from "../sshd-match-blocks.ts";
+import { editsSshdConfig, warnOfUnnamedMatchBlock } from "../sshd-match-blocks.ts";
 import { findMisplacingAnchor, predictEditEffects } from "./edit.ts";
 import type { LineSettings } from "./schema.ts";
 
@@ -60,21 +60,7 @@ export function warnIfInMatchBlock(settings: Planned<LineSettings>, content: Buf
   if (settings.state === "absent" || !editsSshdConfig(settings)) return [];
   const lines = splitText(content).map(({ text }) => text);
   const index = typeof settings.line === "string" ? lines.indexOf(settings.line) : -1;
-  if (index < 0) return [];
-  const insertion = {
-    above: lines.slice(0, index),
-    written: [lines[index]!],
-    below: lines.slice(index + 1),
-    replaced: [],
-  };
-  const header = findUnnamedMatchBlock(insertion, settings);
-  if (header === undefined) return [];
-  const detail = `On the host, ${settings.path} has this option only in the Match block on line ${header}, so sshd applies it only to some connections. Use an sshd step, which sets an option for all connections. If the option belongs in that block, indent it.`;
-  return [
-    warningDiagnostic("line-misplaced", "Line exists elsewhere in the file", detail, {
-      attribute: at("line"),
-    }),
-  ];
+  return index < 0 ? [] : warnOfUnnamedMatchBlock(lines, [index, index + 1], settings, "line");
 }
 
 /**

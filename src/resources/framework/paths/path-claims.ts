@@ -130,7 +130,7 @@ export const claimEdit = (
   {
     isAbsent,
     ...rest
-  }: Pick<Claim, "setting" | "followsLinks"> & {
+  }: Pick<Claim, "setting" | "followsLinks" | "checkPosition"> & {
     readonly edit: NonNullable<Claim["edit"]>;
     readonly isAbsent?: boolean;
   },

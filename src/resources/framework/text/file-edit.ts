@@ -81,6 +81,10 @@ export function claimFilePart(
 ): readonly Claim[] {
   const [isAbsent, followsLinks] = [state === "absent", follow === true];
   const edit = (content: Buffer) => write && getContentAfter(write({ content }), content);
+  const checkPosition = (content: Buffer) =>
+    write?.({ content })
+      .filter((operation) => operation.do === "refuse")
+      .find(({ isAboutPosition }) => isAboutPosition);
   return [
     ...(isAbsent
       ? []
@@ -90,6 +94,6 @@ export function claimFilePart(
           followsLinks,
           exists: fileExists(file),
         })),
-    claimEdit(path, part, { edit, isAbsent, followsLinks, setting: "path" }),
+    claimEdit(path, part, { edit, checkPosition, isAbsent, followsLinks, setting: "path" }),
   ];
 }

@@ -38,7 +38,7 @@ import {
   warnAboutEditedFileOwner,
 } from "./secret-form.ts";
 import type { TextFile } from "./text-file.ts";
-import { EditError, tryEdit } from "./text-file.ts";
+import { EditError, PositionError, tryEdit } from "./text-file.ts";
 import {
   editFailureRefusal,
   type FileWriteOptions,
@@ -318,8 +318,10 @@ function writePart<L, V>(
 }
 
 /** Converts an `EditError` into an operation that fails the apply with a "Cannot edit the file" error. */
-export const refuseEdit = (path: string, { message }: EditError): Refusal =>
-  editFailureRefusal(path, { state: "unreadable", why: message });
+export function refuseEdit(path: string, error: EditError): Refusal {
+  const refusal = editFailureRefusal(path, { state: "unreadable", why: error.message });
+  return error instanceof PositionError ? { ...refusal, isAboutPosition: true } : refusal;
+}
 
 const noSuchFile = (path: string): Refusal => ({
   do: "refuse",

@@ -127,6 +127,9 @@ export class EditError extends Error {
   override readonly name = "EditError";
 }
 
+/** An {@link EditError} for lines that would have another meaning at their position. Its advice holds whoever wrote the other lines. */
+export class PositionError extends EditError {}
+
 /** Runs an edit and returns its result. An {@link EditError} is returned instead of thrown. */
 export function tryEdit<T>(edit: () => T): T | EditError {
   try {
