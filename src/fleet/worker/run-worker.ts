@@ -1,6 +1,7 @@
 /** @module Runs a worker, which serves the workflows of all runs and the activities of its zones. */
 import { hostname } from "node:os";
 import { version } from "../../core/index.ts";
+import { readTrustedAuthorities } from "../../platform/http/system-authorities.ts";
 import { createTemporalError } from "../temporal/temporal-client.ts";
 import type { TemporalSettings } from "../temporal/temporal-settings.ts";
 import { getZoneQueue, workflowQueue } from "../temporal/workflow-contract.ts";
@@ -53,7 +54,12 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   };
   const metrics = new WorkerMetrics(zones);
   const identity = `${process.pid}@${hostname()}`;
-  const connection = await library.NativeConnection.connect(temporal.connection).catch(fail);
+  const given = temporal.connection.tls;
+  const tls = given && {
+    ...given,
+    serverRootCACertificate: given.serverRootCACertificate ?? readTrustedAuthorities(),
+  };
+  const connection = await library.NativeConnection.connect({ ...temporal.connection, tls }).catch(fail);
   const status =
     listen === undefined
       ? undefined

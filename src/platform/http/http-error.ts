@@ -24,6 +24,10 @@ export class HttpError extends Error {
   }
 }
 
+const trustAdvice =
+  "(add the issuer's certificate to the connection's CA setting if you use one, and otherwise to the system's store or the file in NODE_EXTRA_CA_CERTS)";
+const untrustedAuthority = `the server's certificate is signed by an untrusted authority ${trustAdvice}`;
+
 const descriptionByCode: Readonly<Record<string, string>> = {
   ECONNREFUSED: "the server refused the connection",
   ECONNRESET: "the server closed the connection",
@@ -34,10 +38,10 @@ const descriptionByCode: Readonly<Record<string, string>> = {
   EPIPE: "the server closed the connection",
   ETIMEDOUT: "the server did not respond in time",
   CERT_HAS_EXPIRED: "the server's certificate has expired",
-  DEPTH_ZERO_SELF_SIGNED_CERT: "the server's certificate is self-signed",
-  SELF_SIGNED_CERT_IN_CHAIN: "the server's certificate is signed by an untrusted authority",
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: "the server's certificate is signed by an untrusted authority",
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "the server's certificate is signed by an untrusted authority",
+  DEPTH_ZERO_SELF_SIGNED_CERT: `the server's certificate is self-signed ${trustAdvice}`,
+  SELF_SIGNED_CERT_IN_CHAIN: untrustedAuthority,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: untrustedAuthority,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: untrustedAuthority,
   ERR_TLS_CERT_ALTNAME_INVALID: "the server's certificate does not match its host name",
   EPROTO: "the server does not support TLS on this port, or requires a client certificate",
 };

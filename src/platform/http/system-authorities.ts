@@ -13,3 +13,9 @@ export function trustSystemAuthorities(): void {
   tls.setDefaultCACertificates([...authorities]);
   isLoaded = true;
 }
+
+/** Returns the trusted authorities in PEM format, for a library that does not use the TLS stack of Node.js. */
+export function readTrustedAuthorities(): Buffer {
+  trustSystemAuthorities();
+  return Buffer.from(process.getBuiltinModule("node:tls").getCACertificates("default").join("\n"));
+}

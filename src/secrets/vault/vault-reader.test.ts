@@ -63,7 +63,9 @@ test("sends the namespace, and keeps the digits of a large number", async () => 
 
 test("verifies the server's certificate", async () => {
   const read = createReader((await serve(sendSecret, "https")).address);
-  expect((await read()).problem?.detail).toContain('is self-signed. Check "ca_certificate"');
+  expect((await read()).problem?.detail).toMatch(
+    /is self-signed \(.*NODE_EXTRA_CA_CERTS\)\. Check "ca_certificate"/,
+  );
   expect((await read({ ca_certificate: certificatePem })).problem).toBeUndefined();
 });
 
