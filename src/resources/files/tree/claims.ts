@@ -87,9 +87,12 @@ function claimEntry(
   if (entry.type === "other") return claimPath(path, {});
   if (entry.type === "link") return claimLink(path, entry.target, "source");
   const { owner, group, source } = settings;
+  const keepsPermissions = settings.keep_permissions === true;
+  if (keepsPermissions && entry.type === "directory") return claimPath(path, { type: entry.type });
+  const mode = keepsPermissions && settings.file_mode === null ? undefined : entry.mode;
   const claims = [
     ...claimPath(path, { type: entry.type }),
-    ...claimMetadata(path, { owner, group, mode: entry.mode }, entry.type),
+    ...claimMetadata(path, { owner, group, mode }, entry.type),
   ];
   if (entry.type === "directory") return claims;
   const edit = () => readLocalFile?.(`${String(source)}/${name}`);

@@ -32,8 +32,27 @@ export const createTreeExcludeMatcher = ({
 
 type TreeOwners = Pick<Planned<TreeSettings>, "owner" | "group">;
 
-/** Returns an entry and its owners without the properties that later steps have overridden on the host. */
-export function omitOverridden(
+/** Returns an entry and its owners without the properties that `keep_permissions` or later steps leave to the host. */
+export function omitUnmanaged(
+  name: string,
+  entry: TreeEntry,
+  found: TreeEntryFacts | undefined,
+  tree: Planned<TreeSettings>,
+  isOverridden: OverrideTest | undefined,
+): readonly [TreeEntry, TreeOwners] {
+  const isKept = tree.keep_permissions === true && found !== undefined && getEntryType(found) === entry.type;
+  if (isKept && entry.type === "directory") return [omitMode(entry), { owner: null, group: null }];
+  const keepsMode = isKept && entry.type === "file" && tree.file_mode === null && entry.bits !== found.mode;
+  return omitOverridden(name, keepsMode ? omitMode(entry) : entry, found, tree, isOverridden);
+}
+
+const omitMode = (entry: Extract<TreeEntry, { bits: unknown }>): TreeEntry => ({
+  ...entry,
+  mode: undefined,
+  bits: undefined,
+});
+
+function omitOverridden(
   name: string,
   entry: TreeEntry,
   found: TreeEntryFacts | undefined,
@@ -47,7 +66,7 @@ export function omitOverridden(
   const keepsMode = bits !== found.mode && isDeliveredMode(bits, found.mode, name, isOverridden);
   const [keepsOwner, keepsGroup] = [isOverridden(name, "owner"), isOverridden(name, "group")];
   return [
-    keepsMode ? { ...entry, mode: undefined, bits: undefined } : entry,
+    keepsMode ? omitMode(entry) : entry,
     keepsOwner || keepsGroup
       ? { owner: keepsOwner ? null : owners.owner, group: keepsGroup ? null : owners.group }
       : owners,
@@ -98,7 +117,7 @@ export function readValues({
   const drifted = new Map<string, string | null>();
   parseManifest(tree).forEach((entry, name) => {
     const found = facts.entries.get(name);
-    const [own, owners] = omitOverridden(name, entry, found, tree, facts.isOverridden);
+    const [own, owners] = omitUnmanaged(name, entry, found, tree, facts.isOverridden);
     const drift = found === undefined ? null : describeEntryDrift(own, found, owners);
     if (drift !== undefined) drifted.set(name, drift);
   });

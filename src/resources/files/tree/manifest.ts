@@ -56,7 +56,7 @@ export function listParents(name: string): readonly string[] {
  * The settings that affect the host but are not reflected in the `files` attribute, which records only file types,
  * modes, hashes and link targets.
  */
-export const settingsOutsideManifest = ["owner", "group", "purge"] as const;
+export const settingsOutsideManifest = ["owner", "group", "keep_permissions", "purge"] as const;
 
 /**
  * Plans the `files` attribute from the source directory, or rejects the plan if the source cannot be copied.

@@ -53,7 +53,7 @@ import {
   describeEntryDrift,
   getEntryType,
   listExtraEntries,
-  omitOverridden,
+  omitUnmanaged,
 } from "./compare.ts";
 import type { TreeEntry } from "./entry.ts";
 import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
@@ -171,7 +171,7 @@ function writeEntries(
       tree,
       destination,
       name,
-      omitOverridden(name, entry, found, tree, isOverridden),
+      omitUnmanaged(name, entry, found, tree, isOverridden),
       found,
     );
     if (operation === undefined) return;
@@ -186,7 +186,7 @@ function writeEntry(
   tree: PlannedTreeSettings,
   destination: TreeUploadPart["destination"],
   name: string,
-  [entry, owners]: ReturnType<typeof omitOverridden>,
+  [entry, owners]: ReturnType<typeof omitUnmanaged>,
   found: TreeEntryFacts | undefined,
 ): PutOperation | ScriptOperation | Refusal | undefined {
   if (entry.type === "other") return undefined;

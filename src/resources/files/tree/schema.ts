@@ -67,6 +67,11 @@ export const treeSettings = {
     description: group.description,
     check: group.check!,
   }),
+  keep_permissions: bool({
+    optional: true,
+    description:
+      "Whether existing directories keep their owner, group and mode, and existing files keep their mode unless `file_mode` is set. Defaults to `false`.",
+  }),
   purge: bool({
     optional: true,
     default: false,

@@ -129,7 +129,7 @@ export const treeKind = defineStep({
 });
 
 /**
- * Ensures that an edit to `owner`, `group` or `purge` is applied even with `drift { mode = "warn" }`. That mode omits
+ * Ensures that an edit to a setting such as `owner` is applied even with `drift { mode = "warn" }`. That mode omits
  * `files` from the desired settings, so this function restores it from the prior state.
  */
 function withEditedFiles({

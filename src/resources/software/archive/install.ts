@@ -118,6 +118,20 @@ const chownDirectories = script`awk ${`${parseEntryRule} part[1] == "new" && par
   done`;
 
 /**
+ * Returns a script that applies the configured owner to the archive's directories that already existed. The entry `./`
+ * stands for the destination.
+ */
+const chownExistingDirectories = ({ strip }: Desired<ArchiveSettings>): Script => script`{
+    ${strip ? raw("") : script`if grep -qxF ./ "$staged/names"; then printf '%s\n' "$c3x_root"; fi`}
+    awk ${`${parseEntryRule} part[1] == "old" && part[2] ~ /^4/ { print path }`} "$staged/next"
+  } | while IFS= read -r directory; do
+    cd -P -- "$directory" && [ "$PWD" = "$directory" ] || c3x_fail "$directory was modified during the operation"
+    [ -n "$owners" ] && [ "$(c3x_stat %u:%g .)" != "$wanted" ] || continue
+    c3x_is_cwd_safe_to give || c3x_fail "$PWD $c3x_reason"
+    chown -- "$owners" . || exit
+  done || exit`;
+
+/**
  * Returns a script that protects newly excluded files from deletion if they were modified after the last extraction.
  * Users typically add an `exclude` pattern because another step or the application now writes that file.
  */
@@ -198,6 +212,7 @@ ${extract(desired)}
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
   mv -f -- "$manifest.new" "$manifest" && c3x_merge "$staged/tree" || exit
   ${chownDirectories} || exit
+  ${desired.chown_existing === true ? chownExistingDirectories(desired) : raw("")}
 ) || exit
 c3x_clean
 [ "$c3x_created" -eq 0 ] || [ -z "$owners" ] || chown -- "$owners" . || exit

@@ -49,7 +49,7 @@ export const archiveSettings = {
   path: {
     ...absolutePath({ fills: true, delivers: sourceSettings }),
     description:
-      "The absolute path of the directory to extract into. It is created if it does not exist. Existing directories keep their owner and mode.",
+      "The absolute path of the directory to extract into. It is created if it does not exist. By default, existing directories keep their owner and mode.",
   },
   name: string({
     optional: true,
@@ -114,6 +114,12 @@ export const archiveSettings = {
     ...contentFlags,
     description: "The group of the extracted files, and of `path` if the step creates it.",
     check: checkOwnerName,
+  }),
+  chown_existing: bool({
+    optional: true,
+    hostEffect: false,
+    description:
+      "Whether an extraction also applies `owner` and `group` to existing directories that the archive contains. Defaults to `false`.",
   }),
   allow_external_links: bool({
     optional: true,
