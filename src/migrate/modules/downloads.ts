@@ -159,6 +159,7 @@ const unarchive: ModuleTranslator = {
       exclude,
       owner: attributes.owner,
       group: attributes.group,
+      chown_existing: (attributes.owner ?? attributes.group) && true,
     };
     const needsParent = template(path, "/.");
     const draft = { kind: "archive", settings, key: src, result: () => ({ dest: path }) };

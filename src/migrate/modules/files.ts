@@ -1,9 +1,8 @@
-/** @module Translates the modules that manage whole files and directories. */
+/** @module Translates `file` and `assemble`. */
 
-import { posix } from "node:path";
-import { type Expr, hcl, index, literal, literalValue, template } from "../expression/expr.ts";
-import { and, conditional, equals, not, orElse } from "../expression/logic.ts";
-import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
+import { type Expr, index, literal, literalValue } from "../expression/expr.ts";
+import { and, equals, not, orElse } from "../expression/logic.ts";
+import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import {
   branch,
   demand,
@@ -16,146 +15,19 @@ import {
   onlyIf,
   restrict,
   takeDefaults,
-  takeRequired,
 } from "./parameters/choices.ts";
-import { writeToDestination } from "./parameters/destination.ts";
 import {
   type FileAttributes,
+  mayCreateSpecialParents,
   ownershipSettings,
   permissionsStep,
-  standardDirectory,
   symbolicModeStep,
   takeFileAttributes,
-  takeMode,
   takePath,
   takeWriteSettings,
 } from "./parameters/file-attributes.ts";
 import { conditionalCommand, sh } from "./parameters/shell-words.ts";
-import { baseName, editOutline, matches, outline } from "./parameters/strings.ts";
-
-const endsInSlash = (task: ModuleTask, path: Expr): boolean =>
-  outline(path).endsWith("/") || hasSample(task, path, /\/$/);
-
-/** Takes the parameters that `copy` and `template` share, and returns a function that builds the steps for a file. */
-function takeFileWriter(task: ModuleTask, dest: Expr, attributes: FileAttributes) {
-  const force = orElse(task.takeBool("force"), true);
-  const shared = {
-    ...ownershipSettings(attributes),
-    follow: task.takeBool("follow"),
-    ...takeWriteSettings(task),
-  };
-  const createsParent = endsInSlash(task, dest);
-  return (kind: string, path: Expr, body: Settings): readonly StepDraft[] => {
-    const needsParent = createsParent ? undefined : path;
-    const draft = { kind, settings: { path, ...body, ...shared }, result: () => ({ dest: path, path }) };
-    if (isPossible(not(force)) && attributes.symbolicMode)
-      task.manual("A relative mode cannot be limited to a new file. Write an octal mode.");
-    return [
-      ...branch(force, () => [{ ...draft, needsParent }]),
-      ...branch(not(force), () => [
-        { kind: "stat", suffix: "existing", settings: { path }, needsParent },
-        {
-          ...draft,
-          suffix: isPossible(force) ? "initial" : undefined,
-          whenRead: (stat) => equals(index(stat, "exists"), false),
-        },
-      ]),
-      ...symbolicModeStep(path, attributes),
-    ];
-  };
-}
-
-const copy: ModuleTranslator = {
-  names: ["copy"],
-  becomes:
-    "`file`, or `tree` for a directory. With `remote_src`, a `command` that copies one file if it differs.",
-  translate(task) {
-    const dest = takePath(task, "dest");
-    const attributes = takeFileAttributes(task);
-    const isRemote = task.takeBool("remote_src");
-    if (literalValue(isRemote) === true) return copyOnHost(task, dest, attributes);
-    restrict(task, "remote_src", isRemote, [false]);
-    const isForced = !task.has("force");
-    const write = takeFileWriter(task, dest, attributes);
-    const directoryMode = takeMode(task, "directory_mode", true);
-    const content = task.take("content");
-    if (content !== undefined) {
-      if (content.type === "map" || content.type === "list" || content.type === "bool")
-        task.manual("The content is not a string, so Ansible formats it. Write it with jsonencode.");
-      return write("file", dest, { content });
-    }
-    const src = takeRequired(task, "src");
-    const { path: source, isDirectory, hasExecutables } = task.findFile(src);
-    const isTree =
-      isDirectory !== undefined || outline(src).endsWith("/") || !outline(dest).endsWith("/")
-        ? literal(isDirectory ?? outline(src).endsWith("/"))
-        : not(hcl("bool")`try(fileexists(${source}), false)`);
-    return [
-      ...branch(not(isTree), () => {
-        // Ansible creates the directory only if its name ends in a slash.
-        if (endsInSlash(task, dest)) restrict(task, "directory_mode", directoryMode, ["0755"]);
-        return writeToDestination(task, dest, src, (path) => write("file", path, { source }));
-      }),
-      ...branch(isTree, () => {
-        if (!isForced || attributes.symbolicMode)
-          task.manual(
-            "A tree step has no equivalent of force or of a relative mode. Write the step by hand.",
-          );
-        takeDefaults(task, { backup: false, follow: false, validate: null });
-        // The digits 4 and 6 allow reading, but not executing.
-        if (hasExecutables && hasSample(task, attributes.mode, /[46]\d{0,2}$/))
-          task.manual(
-            "A tree step keeps executable files executable, whereas mode does not. Remove their execute bits, or write the step by hand.",
-          );
-        task.differ("copied-directory");
-        const parent = editOutline(dest, (text) => text.replace(/(?<=.)\/+$/, ""));
-        const copiesContents = outline(src).endsWith("/") ? literal(true) : matches(src, /\/$/);
-        const path = conditional(copiesContents, parent, template(parent, "/", baseName(src)));
-        const { owner, group, mode } = attributes;
-        const settings = { path, source, owner, group, file_mode: mode, directory_mode: directoryMode };
-        return [{ kind: "tree", suffix: isPossible(not(isTree)) ? "tree" : undefined, settings }];
-      }),
-    ];
-  },
-};
-
-function copyOnHost(task: ModuleTask, dest: Expr, attributes: FileAttributes): readonly StepDraft[] {
-  const src = takePath(task, "src");
-  if (outline(src).endsWith("/"))
-    task.manual("Directories on the host are not copied. Write a command step.");
-  takeDefaults(task, { backup: false });
-  const force = orElse(task.takeBool("force"), true);
-  return writeToDestination(task, dest, src, (path) => copyFileOnHost(src, path, force, attributes));
-}
-
-function copyFileOnHost(
-  src: Expr,
-  path: Expr,
-  force: Expr,
-  attributes: FileAttributes,
-): readonly StepDraft[] {
-  const unless = conditional(force, sh`cmp -s ${src} ${path}`, sh`test -e ${path}`);
-  // Like Ansible, replace the file instead of writing into it, which also works for a running program.
-  const run = sh`t=$(mktemp ${template(path, ".XXXXXX")}) && cat ${src} >"$t" && if [ -f ${path} ]; then chown --reference=${path} "$t" && chmod --reference=${path} "$t"; else chmod ${attributes.mode ?? "0644"} "$t"; fi && mv -T "$t" ${path}`;
-  return [conditionalCommand(run, unless, path), ...permissionsStep(path, attributes)];
-}
-
-const templateModule: ModuleTranslator = {
-  names: ["template"],
-  becomes: "`template`. The template stays a Jinja file.",
-  translate(task) {
-    const src = takeRequired(task, "src");
-    const dest = takePath(task, "dest");
-    takeDefaults(task, { output_encoding: "utf-8" });
-    const whitespace = {
-      trim_blocks: task.takeBool("trim_blocks"),
-      lstrip_blocks: task.takeBool("lstrip_blocks"),
-    };
-    const write = takeFileWriter(task, dest, takeFileAttributes(task));
-    const body = { ...task.findTemplate(src), ...whitespace };
-    return writeToDestination(task, dest, src, (path) => write("template", path, body));
-  },
-};
+import { editOutline, outline } from "./parameters/strings.ts";
 
 /** The parameters of a `file` task. */
 interface FileTask {
@@ -265,22 +137,6 @@ function linkSteps(
   ];
 }
 
-/** Checks whether Ansible could create parent directories with other attributes than root's and 0755. */
-function mayCreateSpecialParents(
-  task: ModuleTask,
-  path: Expr,
-  { owner, group, mode, symbolicMode }: FileAttributes,
-): boolean {
-  const isAlways = (value: Expr, test: (text: string) => boolean) => {
-    const samples = listSamples(task, value);
-    return samples.length > 0 && samples.every((one) => test(String(one)));
-  };
-  const isOrdinary = [owner, group, mode, symbolicMode].every(
-    (one) => !one || isAlways(one, (text) => /^(?:root|0?755)$/.test(text)),
-  );
-  return !isOrdinary && !isAlways(path, (text) => standardDirectory.test(posix.dirname(text)));
-}
-
 /** Returns the states that a `file` task needs steps for. For a computed state, these are the plausible ones. */
 function listFileStates(task: ModuleTask, state: Expr): readonly string[] {
   const possible = Object.keys(fileStates).filter((name) => isPossible(equals(state, name)));
@@ -362,4 +218,4 @@ const assemble: ModuleTranslator = {
   },
 };
 
-export const fileTranslators: readonly ModuleTranslator[] = [copy, templateModule, file, assemble];
+export const fileTranslators: readonly ModuleTranslator[] = [file, assemble];

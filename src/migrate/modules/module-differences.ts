@@ -10,7 +10,7 @@ export const moduleDifferences = {
   "connection-check":
     "The task needs no step, because every plan connects to the host, and a reboot step waits for it.",
   "copied-directory":
-    "Without mode, files that are executable in the source stay executable, and a file that you delete from the source is removed from the host.",
+    "Without mode, new files are executable if their source is, and a file that you delete from the source is removed from the host.",
   "extracted-files":
     "Extracted files do not get the owners from the archive, or setuid bits, and only their owner can write to them.",
   "first-apply-repeats": "Conn3x has no record of Ansible's work, so the first apply repeats it once.",

@@ -71,12 +71,12 @@ export interface ModuleTask {
   dependsOnItem(expr: Expr | undefined): boolean;
   /**
    * Finds a file or directory on the controller as Ansible does, and copies it to the output. `isDirectory` is undefined
-   * if the name is computed.
+   * if the name is computed. `modes` has the distinct permission bits of the files.
    */
   findFile(name: Expr): {
     readonly path: Expr;
     readonly isDirectory: boolean | undefined;
-    readonly hasExecutables: boolean;
+    readonly modes: readonly number[];
   };
   /** Finds and copies a template, and returns the settings of a `template` step that render it, such as `source` and `vars`. */
   findTemplate(name: Expr): Settings;

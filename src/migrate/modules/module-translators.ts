@@ -3,6 +3,7 @@ import { accountTranslators } from "./accounts.ts";
 import { checkSettings } from "./check-settings.ts";
 import { commandTranslators } from "./commands.ts";
 import { containerTranslators } from "./containers.ts";
+import { copyTranslators } from "./copies.ts";
 import { cronTranslators } from "./cron.ts";
 import { databaseTranslators } from "./databases.ts";
 import { downloadTranslators } from "./downloads.ts";
@@ -37,6 +38,7 @@ const translators = [
   databaseTranslators,
   downloadTranslators,
   editTranslators,
+  copyTranslators,
   fileTranslators,
   firewallTranslators,
   packageTranslators,

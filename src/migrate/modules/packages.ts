@@ -141,11 +141,11 @@ const packageModule: ModuleTranslator = {
     "`package` or `package_upgrade`. A loop becomes one list of names. `deb`, `autoremove` and `autoclean` become a `command`. `policy_rc_d: 101` becomes `start_services = false`.",
   translate(task) {
     restrict(task, "use", task.takeString("use"), systemManagers);
-    takeDefaults(task, {
-      dpkg_options: "force-confdef,force-confold",
-      only_upgrade: false,
-      allow_unauthenticated: false,
-    });
+    restrict(task, "dpkg_options", task.takeString("dpkg_options"), [
+      "force-confdef,force-confold",
+      "force-confold,force-confdef",
+    ]);
+    takeDefaults(task, { only_upgrade: false, allow_unauthenticated: false });
     takeSecurityChecks(
       task,
       true,

@@ -23,6 +23,11 @@ export function findRealPath(path: string): string | undefined {
   }
 }
 
+const readEntries = (directory: string) =>
+  readdirSync(directory, { withFileTypes: true })
+    .filter(({ name }) => name !== ".git")
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+
 const describeLink = (path: string): string =>
   `${path} follows a symbolic link that leads out of the project.`;
 
@@ -73,29 +78,38 @@ export class ProjectFiles {
 
   /** Returns the files below a directory in sorted order. It does not enter directories through symbolic links. */
   list(directory: string): readonly string[] {
-    return this.#listEntries(directory, false);
-  }
-
-  /** Returns the paths that a copy of a file or directory consists of, which are its files and its empty directories. */
-  listCopied(path: string): readonly string[] {
-    return this.typeOf(path) === "directory" ? this.#listEntries(path, true) : [path];
-  }
-
-  #listEntries(directory: string, includesEmpty: boolean): readonly string[] {
     if (this.typeOf(directory) !== "directory") return [];
-    const entries = readdirSync(directory, { withFileTypes: true })
-      .filter(({ name }) => name !== ".git")
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .flatMap((entry) => {
-        const path = join(directory, entry.name);
-        if (entry.isDirectory()) return this.#listEntries(path, includesEmpty);
-        return this.typeOf(path) === "file" ? [path] : [];
-      });
-    return includesEmpty && entries.length === 0 ? [directory] : entries;
+    return readEntries(directory).flatMap((entry) => {
+      const path = join(directory, entry.name);
+      if (entry.isDirectory()) return this.list(path);
+      return this.typeOf(path) === "file" ? [path] : [];
+    });
   }
 
-  isExecutable(path: string): boolean {
-    return this.typeOf(path) === "file" && (statSync(path).mode & 0o111) !== 0;
+  /**
+   * Returns the paths that a copy of a file or directory consists of, which are its files and its empty directories.
+   * Like Ansible, it follows symbolic links. Links to directories must not be nested, which also rules out cycles.
+   */
+  listCopied(source: string, isLinked = false): readonly string[] {
+    if (this.typeOf(source) !== "directory") return [source];
+    const contents = readEntries(source).flatMap((entry) => {
+      const path = join(source, entry.name);
+      const type = this.typeOf(path);
+      if (!entry.isSymbolicLink()) return type === undefined ? [] : this.listCopied(path, isLinked);
+      if (type === undefined)
+        abandon(`The link ${this.name(path)} has no target inside the project. Replace or remove it.`);
+      if (type === "directory" && isLinked)
+        abandon(
+          `${this.name(path)} links to a directory from inside a linked directory. Replace or remove it.`,
+        );
+      return this.listCopied(path, true);
+    });
+    return contents.length === 0 ? [source] : contents;
+  }
+
+  /** Returns the permission bits of a file, or undefined for any other path. */
+  findMode(path: string): number | undefined {
+    return this.typeOf(path) === "file" ? statSync(path).mode & 0o7777 : undefined;
   }
 
   read(path: string): Buffer {

@@ -4,13 +4,13 @@
  */
 import { posix } from "node:path";
 import { isWithin } from "../../values/host-path.ts";
-import { call, template, toExpr } from "../expression/expr.ts";
+import { template, toExpr } from "../expression/expr.ts";
 import { and, implies } from "../expression/logic.ts";
 import { dependsOnItem } from "../expression/placeholders.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
 import { standardDirectory } from "../modules/parameters/file-attributes.ts";
 import { conditionalCommand, sh } from "../modules/parameters/shell-words.ts";
-import { matchParts } from "../modules/parameters/strings.ts";
+import { directoryName } from "../modules/parameters/strings.ts";
 import { listNames } from "./list-names.ts";
 import type { TaskContext } from "./task-context.ts";
 
@@ -62,7 +62,7 @@ export function checkParent(context: TaskContext, { needsParent: path, when }: S
     context.differ("ignored-failure", "The step creates a missing directory instead of failing.");
     return [];
   }
-  const directory = matchParts(path, /^(.+)\/[^/\0]*$/s)?.[0] ?? call("string", "dirname", path);
+  const directory = directoryName(path);
   const unless = sh`test -d ${directory}`;
   const isChecked = body.unit.members.some(
     (one) =>

@@ -121,10 +121,11 @@ export function findFile({ frame }: Scope, name: Expr, guard: Expr): ReturnType<
   const { path, originals } = copySources(frame, "files", name, guard);
   const isKnown = evaluateConstant(frame, name) !== undefined;
   const { files } = frame.run.project;
+  const modes = originals.flatMap((one) => files.listCopied(one)).flatMap((one) => files.findMode(one) ?? []);
   return {
     path,
     isDirectory: isKnown ? files.typeOf(originals[0]!) === "directory" : undefined,
-    hasExecutables: originals.flatMap((one) => files.list(one)).some((one) => files.isExecutable(one)),
+    modes: [...new Set(modes)],
   };
 }
 

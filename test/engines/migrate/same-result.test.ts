@@ -1,5 +1,6 @@
 /** Runs a project with Ansible and its translation with Conn3x, and compares the files that both create. */
 
+import { execSync } from "node:child_process";
 import {
   mkdirSync,
   mkdtempSync,
@@ -17,6 +18,7 @@ import { builtProgram } from "../../support/program.ts";
 import { findEngines } from "../engine.ts";
 import { findTestProgram } from "../programs.ts";
 import { collectionProject } from "./collection-project.ts";
+import { copyProject, prepareCopyDestination, prepareCopySources } from "./copy-project.ts";
 import { keywordProject, vaultedValue, vaultPassword } from "./keyword-project.ts";
 import { project } from "./project.ts";
 import { resultsProject } from "./results-project.ts";
@@ -52,8 +54,8 @@ async function runAnsible(
   args: readonly string[],
   expectedStatus = 0,
   extraEnv = {},
+  root = mkdtempSync(join(cwd, "ansible-")),
 ): Promise<Record<string, string>> {
-  const root = mkdtempSync(join(cwd, "ansible-"));
   const env = {
     ...extraEnv,
     HOME: cwd,
@@ -214,5 +216,34 @@ test.skipIf(!ansible)(
       .filter((entry) => entry.isFile())
       .map(({ parentPath, name }) => readFileSync(join(parentPath, name), "utf8"));
     expect(written + output).not.toMatch(/stored-password|exported-token/);
+  },
+);
+
+test.skipIf(!ansible || process.getuid?.() !== 0)(
+  "copied directories get the same owners and modes, and adopting Ansible's result changes none",
+  { timeout: 300_000 },
+  async () => {
+    writeProject("copies", copyProject);
+    execSync(prepareCopySources, { cwd: join(cwd, "copies/files") });
+    const createRoot = () => {
+      const root = mkdtempSync(join(cwd, "copies-"));
+      execSync(prepareCopyDestination, { cwd: root });
+      return root;
+    };
+    const describe = (root: string) =>
+      String(execSync("(find . -printf '%p %y %m %u %g\\n'; grep -r . .) | sort", { cwd: root }));
+    const [configured, bare] = [createRoot(), createRoot()];
+    await Promise.all([
+      runAnsible(["-i", "copies/hosts", "copies/site.yml"], 0, {}, configured),
+      conn3x("migrate", "ansible", "copies/site.yml", "-inventory=copies/hosts", "-out=copied"),
+    ]);
+    const result = describe(configured);
+    for (const root of [bare, configured]) {
+      const options = [`-state=${root}.tfstate`, `-var=root=${root}`];
+      const adoption = root === configured ? ["-adopt"] : [];
+      await conn3x("-chdir=copied", "apply", "-auto-approve", ...adoption, ...options);
+      expect(describe(root)).toBe(result);
+      expect(await conn3x("-chdir=copied", "plan", ...options)).toContain("No changes.");
+    }
   },
 );

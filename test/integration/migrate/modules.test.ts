@@ -89,6 +89,7 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
     "{ copy: { src: site.yml, dest: '{{ item }}' }, loop: [/usr/local/bin, /srv/copy.yml] }",
     'each.value == "/usr/local/bin" ?',
   ],
+  ["apt: { name: htop, dpkg_options: 'force-confold,force-confdef' }", 'name = "htop"'],
   ["copy: { dest: /srv/b, content: b, mode: 644 }", 'mode = "01204"'],
   ["ini_file: { path: /srv/c, section: s, option: o, value: v, no_extra_spaces: yes }", 'separator = "="'],
   [
@@ -290,7 +291,8 @@ const manual: readonly (readonly [task: string, reason: string])[] = [
   ["apt_repository: repo=ppa:a/b codename=c", "does not support codename"],
   ["blockinfile: { path: /a, block: a, append_newline: yes }", "supports append_newline only"],
   ["copy: { dest: /a, content: a, setype: a_t }", "setype of copy"],
-  ["copy: { src: site.yml, dest: /a/, directory_mode: '0700' }", "supports directory_mode only"],
+  ["copy: { src: site.yml, dest: /a/, directory_mode: g+w }", "relative directory_mode"],
+  ["copy: { src: ./, dest: /a, backup: true }", "which copies a directory, has no equivalent of backup"],
   ["cron: name=a job=b backup=yes", "supports backup only"],
   ["file: path=/a state=directory recurse=yes mode=0755", "makes every file executable"],
   ["file: path=/a src=/b state=link follow=no owner=c", "owner or group of the link"],

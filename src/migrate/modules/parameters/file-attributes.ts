@@ -1,5 +1,6 @@
 /** @module Takes the paths, modes and owners that Ansible's file modules have in common. */
 
+import { posix } from "node:path";
 import { call, type Expr, hcl, literal, literalValue } from "../../expression/expr.ts";
 import { conditional, mapValue, or } from "../../expression/logic.ts";
 import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
@@ -44,9 +45,32 @@ export function takePath(task: ModuleTask, ...names: readonly [string, ...string
 export const standardDirectory =
   /^(?:\/(?:etc(?:\/default|\/cron\.(?:d|hourly|daily|weekly|monthly|yearly)|\/systemd\/system|\/(?:profile|sudoers|logrotate|sysctl|init|pam)\.d|\/apt)?|home|mnt|opt|root|run|srv|tmp|usr(?:\/local)?(?:\/(?:s?bin|lib|share|src))?|var(?:\/(?:backups|cache|lib|log|run|spool|tmp))?))?\/?$/;
 
-/** Takes `mode`, `owner` and `group`. */
-export function takeFileAttributes(task: ModuleTask, isDirectory = false): FileAttributes {
-  const mode = takeMode(task, "mode", isDirectory);
+/** Checks whether Ansible could create parent directories with other attributes than root's and 0755. */
+export function mayCreateSpecialParents(
+  task: ModuleTask,
+  path: Expr,
+  { owner, group, mode, symbolicMode }: FileAttributes,
+): boolean {
+  const isAlways = (value: Expr, test: (text: string) => boolean) => {
+    const samples = listSamples(task, value);
+    return samples.length > 0 && samples.every((one) => test(String(one)));
+  };
+  const isOrdinary = [owner, group, mode, symbolicMode].every(
+    (one) => !one || isAlways(one, (text) => /^(?:root|0?755)$/.test(text)),
+  );
+  return !isOrdinary && !isAlways(path, (text) => standardDirectory.test(posix.dirname(text)));
+}
+
+/**
+ * Takes `mode`, `owner` and `group`.
+ *
+ * @param mode replaces the parameter, if the caller has resolved it
+ */
+export function takeFileAttributes(
+  task: ModuleTask,
+  isDirectory = false,
+  mode = takeMode(task, "mode", isDirectory),
+): FileAttributes {
   const isSymbolic = hasSample(task, mode, /[=+-]/);
   return {
     mode: isSymbolic ? undefined : mode,
@@ -79,7 +103,7 @@ export function takeMode(task: ModuleTask, name: string, isDirectory: boolean): 
   );
 }
 
-const formatMode = (bits: number): string => `0${bits.toString(8).padStart(3, "0")}`;
+export const formatMode = (bits: number): string => `0${bits.toString(8).padStart(3, "0")}`;
 
 /** Converts a mode to octal, unless the result depends on the current permissions. */
 function convertMode(mode: string, isDirectory: boolean): string {

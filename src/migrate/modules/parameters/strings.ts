@@ -67,6 +67,9 @@ export const baseName = (path: Expr): Expr =>
   matchParts(path, /^(.*\/)([^/\0]+)$/s)?.[1] ??
   foldString(path, posix.basename, (one) => call("string", "basename", one));
 
+export const directoryName = (path: Expr): Expr =>
+  matchParts(path, /^(.+)\/[^/\0]*$/s)?.[0] ?? call("string", "dirname", path);
+
 export const joinList = (separator: string, items: Expr): Expr =>
   mapValue(items, (one) =>
     one.shape?.kind === "list"
