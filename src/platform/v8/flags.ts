@@ -1,12 +1,15 @@
 /** @module Sets the V8 flags that control compiled code and heap growth. */
 import { setFlagsFromString } from "node:v8";
 
-/** V8's own values of the flags that Conn3x changes. */
+/**
+ * V8's own values of the flags that Conn3x changes, as `node --print-flag-values` lists them. The defaults in
+ * `node --v8-options` lack the values that other flags imply.
+ */
 export const defaultFlags = {
   "flush-bytecode": true,
   "heap-growing-percent": 0,
   "invocation-count-for-maglev": 400,
-  "invocation-count-for-turbofan": 3000,
+  "invocation-count-for-turbofan": 16_000,
   "parallel-scavenge": true,
   "semi-space-growth-factor": 2,
 };
@@ -47,7 +50,7 @@ export function withFlags<Result>(flags: Flags, run: () => Result): Result {
  * short run does not benefit from it.
  */
 export function delayOptimization(): void {
-  setOptimizationDelay(15);
+  setFlags({ "invocation-count-for-maglev": 6000, "invocation-count-for-turbofan": 45_000 });
 }
 
 /** The number of resource instances from which optimised code saves more CPU time than compiling it costs. */
@@ -58,19 +61,10 @@ const minInstancesToOptimize = 2000;
  * needs a sixth less CPU time.
  */
 export function adaptOptimization(instanceCount: number): void {
-  if (
-    instanceCount >= minInstancesToOptimize &&
-    current["invocation-count-for-maglev"] !== defaultFlags["invocation-count-for-maglev"]
-  )
-    setOptimizationDelay(2);
+  const isDelayed = current["invocation-count-for-maglev"] !== defaultFlags["invocation-count-for-maglev"];
+  if (instanceCount < minInstancesToOptimize || !isDelayed) return;
+  setFlags({ "invocation-count-for-maglev": 800, "invocation-count-for-turbofan": 6000 });
 }
-
-/** @param factor how many times longer than by default a function must run before it is optimised */
-const setOptimizationDelay = (factor: number): Flags =>
-  setFlags({
-    "invocation-count-for-maglev": factor * defaultFlags["invocation-count-for-maglev"],
-    "invocation-count-for-turbofan": factor * defaultFlags["invocation-count-for-turbofan"],
-  });
 
 /**
  * The percentage by which the heap may grow before V8 collects garbage.
@@ -81,12 +75,22 @@ const setOptimizationDelay = (factor: number): Flags =>
 const heapGrowthPercent = 50;
 
 /**
+ * The factor by which the young generation grows. Most objects of the start survive, so V8's factor of 2 only copies them
+ * more often, and causes a full collection before the first login.
+ */
+const youngGrowthFactor = 16;
+
+/**
  * Limits heap growth by making V8 collect garbage more often, and collects the young generation on one thread. Further
  * threads mostly wait for each other: they added 7% to the CPU time of a plan with 40,000 instances, and did not shorten
  * it on two cores. Call this function once, when the process starts.
  */
 export function tuneGarbageCollector(): void {
-  setFlags({ "heap-growing-percent": heapGrowthPercent, "parallel-scavenge": false });
+  setFlags({
+    "heap-growing-percent": heapGrowthPercent,
+    "parallel-scavenge": false,
+    "semi-space-growth-factor": youngGrowthFactor,
+  });
 }
 
 /** The equivalent of {@link heapGrowthPercent} for a process that mostly waits for another program. */

@@ -124,3 +124,23 @@ test("saves and uses a complete cache despite changed V8 flags and garbage colle
   expect(statSync(`${file}.cache`).size).toBeGreaterThan(statements);
   expect(start()).toBe("true\ntrue\n");
 });
+
+// Node.js rejects the built-in cache of its own modules unless the flags are those of its start.
+test("restores the flags with which V8 started", () => {
+  const contents = `const { cachedDataVersionTag } = require("node:v8");
+    const flags = require("../../../src/platform/v8/flags.ts");
+    const initial = cachedDataVersionTag();
+    flags.setFlags({ "flush-bytecode": false });
+    flags.tuneGarbageCollector();
+    flags.delayOptimization();
+    console.log(cachedDataVersionTag() === initial);
+    console.log(flags.withFlags(flags.defaultFlags, cachedDataVersionTag) === initial);`;
+  const { outputFiles } = buildSync({
+    stdin: { contents, resolveDir: import.meta.dirname },
+    bundle: true,
+    platform: "node",
+    write: false,
+  });
+  const output = execFileSync(process.execPath, { input: outputFiles[0]!.text });
+  expect(output.toString()).toBe("false\ntrue\n");
+});
