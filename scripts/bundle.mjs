@@ -28,6 +28,13 @@ const withoutOptionalPackages = {
   },
 };
 
+/** Leaves out the HTTP agents of `ssh2`, which would load the HTTP and TLS modules of Node.js for every login. */
+const withoutSshHttpAgents = {
+  name: "without-ssh-http-agents",
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /\/ssh2\/lib\/http-agents\.js$/ }, () => ({ contents: "module.exports = {};" })),
+};
+
 /** Keeps the 600 kB CEL evaluator in a separate bundle, so that only runs with CEL policies load it. */
 const separateCelBundle = {
   name: "cel-apart",
@@ -122,6 +129,7 @@ export const bundleOptions = (version) => ({
     separateCharsetBundle,
     separateTemporalBundle,
     withoutOptionalPackages,
+    withoutSshHttpAgents,
     withPluginThread,
     withAgeLibrary,
     esbuildShellText,

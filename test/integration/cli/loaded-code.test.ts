@@ -80,6 +80,14 @@ test("the recorder reports kinds and packages by the names that the test above e
   expect(names).toContainEqual(expect.stringMatching(/^package:/));
 });
 
+test("the SSH client loads neither HTTP nor TLS", async () => {
+  const commands = JSON.stringify(join(dirname(program.file), "conn3x-commands.cjs"));
+  const script = `require(${commands}).load("npm:ssh2"); console.log(process.moduleLoadList.join("\\n"))`;
+  const { stdout } = await program.spawn(process.execPath, ["--eval", script], { cwd });
+  expect(stdout).toMatch(/^NativeModule net$/m);
+  expect(stdout).not.toMatch(/^NativeModule (?:https?|tls)$/m);
+});
+
 test("an installation that only plans gets a code cache, which remains valid in a copy and recovers from damage", async () => {
   // Other tests use the same program, and its cache.
   const copy = join(cwd, "installation");
