@@ -7,7 +7,7 @@
  * one, or with the old one if the update has left the object as it was (C5). The handlers that list the revision in their
  * `triggers` follow it: see `handlers/decide-handler-run.ts`.
  */
-import { customAlphabet } from "nanoid";
+import { randomBytes } from "node:crypto";
 import { getFields, setPath } from "../values/nested-values.ts";
 import { at } from "../values/path.ts";
 import { stringType } from "../values/type.ts";
@@ -41,7 +41,7 @@ export function assignRevision(object: Value, { kept, onboarding }: AppliedChang
 }
 
 /** Returns 16 random hexadecimal digits. */
-export const generateRevision: () => string = customAlphabet("0123456789abcdef", 16);
+export const generateRevision = (): string => randomBytes(8).toString("hex");
 
 /** Checks whether a string has the form of a revision (rule C1). */
 export const isRevision = (text: string): boolean => /^[\da-f]{16}$/.test(text);
