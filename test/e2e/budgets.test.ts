@@ -147,7 +147,7 @@ systemctl restart ssh`),
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
     configure(renderSteps({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
-    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 95 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 96 }, "apply", "-auto-approve");
   });
 
   test("a tree of 600 files is created and replaced without a process for each file", once, async () => {

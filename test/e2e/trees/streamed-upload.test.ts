@@ -220,7 +220,8 @@ chmod +x /usr/local/bin/${program}`);
 
   test("verifies an edit by reading only the written file, and a removal by reading the whole tree", async () => {
     const created = await apply("/srv/t");
-    await intercept("sha256sum", '[ ! -e /srv/prize ] || printf "%s\\n" "$@" >>/srv/prize');
+    for (const program of ["sha256sum", "openssl"])
+      await intercept(program, '[ ! -e /srv/prize ] || printf "%s\\n" "$@" >>/srv/prize');
     await intercept(
       "mv",
       '/usr/bin/mv "$@" || exit; : >/srv/prize; [ ! -e /srv/t/damage ] || echo 3 >>/srv/t/b/4; exit',

@@ -25,10 +25,10 @@ beforeAll(async () => {
 });
 
 /** Reads the tree, and returns its facts and the number of files that the host hashed. */
-function read(earlier?: TreeFacts, programs = "bin") {
+function read(earlier?: TreeFacts, programs = "bin", tree = join(root, "tree"), entries = names) {
   writeFileSync(join(root, "hashed"), "");
-  const layout = { paths: names.map((name) => `./${name}`), directories: ["."], links: [] };
-  const subjects: TreeQueryKey[] = [[join(root, "tree"), false, layout]];
+  const layout = { paths: entries.map((name) => `./${name}`), directories: ["."], links: [] };
+  const subjects: TreeQueryKey[] = [[tree, false, layout]];
   const stdout = execFileSync("sh", {
     input: treeQuery.buildScript(subjects, false, [earlier]).text,
     env: { PATH: `${root}/${programs}:${process.env.PATH}` },
@@ -76,4 +76,19 @@ test("hashes a group of files again only if one of them has changed, even with t
   // This change probably falls into the same second, so the metadata cannot reveal it.
   rewrite("two");
   expect(read(third.facts).facts.entries.get("1001")?.sha256).toBe(sha256("two"));
+});
+
+test.each([
+  { openssl: "works", script: `${originalPath} exec openssl "$@"`, expected: 0 },
+  { openssl: "fails", script: "exit 1", expected: 3 },
+])("hashes a group with a large file if openssl $openssl", ({ openssl, script, expected }) => {
+  const files = { large: "x".repeat(100_000), "back\\slash": "a", "ü *": "" };
+  const [tree, programs] = [join(root, `${openssl}-tree`), join(root, openssl)];
+  for (const directory of [tree, programs]) mkdirSync(directory);
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(tree, name), content);
+  writeFileSync(join(programs, "openssl"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const { facts, hashed } = read(undefined, `${openssl}:${root}/bin`, tree, Object.keys(files));
+  expect(hashed).toBe(expected);
+  for (const [name, content] of Object.entries(files))
+    expect(facts.entries.get(name)?.sha256).toBe(sha256(content));
 });

@@ -5,9 +5,9 @@
 # Reports that the directory tree cannot be read, with REASON and the error code $c3x_cause, and exits the subshell.
 c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 
-# Choose the stat formats for CTIME:MTIME-SIZE, OWNER:GROUP and the file name. They differ between Linux and BSD.
-if [ -L /proc/self ]; then c3x_f_times=%Z:%Y-%s c3x_words=%U:%G c3x_f_path=%n
-else c3x_f_times=%c:%m-%z c3x_words=%Su:%Sg c3x_f_path=%N; fi
+# Choose the stat formats for CTIME:MTIME+SIZE, OWNER:GROUP and the file name. They differ between Linux and BSD.
+if [ -L /proc/self ]; then c3x_f_times=%Z:%Y+%s c3x_words=%U:%G c3x_f_path=%n
+else c3x_f_times=%c:%m+%z c3x_words=%Su:%Sg c3x_f_path=%N; fi
 
 # c3x_enter_tree PATH FOLLOW
 # Changes into the top directory of the tree, and prints its real path and the host's time in seconds.
@@ -51,6 +51,13 @@ c3x_print_hashes() {
   else for f do h=$(c3x_sha256 <"$f") && printf '%s  %s\n' "${h%%[ *]*}" "$f"; done; fi
 }
 
+# c3x_print_large_hashes ./NAME...
+# Like c3x_print_hashes, but prefers openssl, which uses the processor's SHA instructions. It starts too slowly for small files.
+c3x_print_large_hashes() {
+  if openssl dgst -sha256 -r </dev/null >/dev/null; then exec openssl dgst -sha256 -r "$@"
+  else c3x_print_hashes "$@"; fi
+}
+
 # c3x_exec_listing ./NAME...
 # Prints an "entry:" line with the metadata of each existing path. Call it in a subshell.
 c3x_exec_listing() { c3x_exec_stat "entry:$c3x_f_mode:%u:%g:$c3x_f_times-%d-%i:$c3x_f_path" "$@" 2>/dev/null; }
@@ -71,10 +78,15 @@ c3x_print_group() {
   listing=$(c3x_exec_listing "$@")
   c3x_listings="$c3x_listings$listing
 "
+  # A size with six digits is at least 100 kB.
+  case $listing in
+    *+[0-9][0-9][0-9][0-9][0-9][0-9]*) c3x_hasher=c3x_print_large_hashes ;;
+    *) c3x_hasher=c3x_print_hashes ;;
+  esac
   c3x_section group
   # The hexadecimal mode of a regular file starts with 8 (inode(7)). The hashes are collected because sshd would send each
   # flushed line as a packet of its own.
-  printf '\n%s\n%s\n' "$listing" "$(printf '%s\n' "$listing" | c3x_with_paths entry:8 c3x_print_hashes)"
+  printf '\n%s\n%s\n' "$listing" "$(printf '%s\n' "$listing" | c3x_with_paths entry:8 "$c3x_hasher")"
 }
 
 # c3x_print_names ./NAME...

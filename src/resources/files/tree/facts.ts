@@ -1,5 +1,5 @@
 /**
- * @module Reads the entries of a tree from a host, using one `stat` and one `sha256sum` call for each group of paths.
+ * @module Reads the entries of a tree from a host, using one call of `stat` and one of a hash program for each group of paths.
  *
  * An apply reads a tree three to five times. A group is hashed and listed again only if its metadata has changed since an
  * earlier read in the same run. If a change has only written files, the read that verifies it is limited to those files.
