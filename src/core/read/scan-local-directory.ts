@@ -54,9 +54,10 @@ export function readLocalTree(
 
 /**
  * The number of entries after which a scan lets the event loop serve the connections. A scan uses synchronous calls,
- * because an asynchronous call costs several times as much as the work on a small file.
+ * because an asynchronous call costs several times as much as the work on a small file. A login consists of about fifty
+ * events, each of which waits for a turn.
  */
-const entriesPerTurn = 64;
+const entriesPerTurn = 8;
 
 /** The size in bytes from which a file is hashed in chunks, and its hash is kept for later scans and for the upload. */
 const minChunkedBytes = 32 * 1024;

@@ -6,7 +6,7 @@
 import { BigFloat } from "../../values/big-float.ts";
 import { CompactEntries, isEntries, type Layout } from "../../values/compact-entries.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
-import { memoize } from "../../values/memoize.ts";
+import { memoize, minMemoizedEntries } from "../../values/memoize.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { compareText, sortedEntries } from "../../values/set-order.ts";
 import { numberType } from "../../values/type.ts";
@@ -28,12 +28,14 @@ export function exactJson(value: Value | undefined): string {
   return `{${known.map(([name, inner]) => `${jsonString(name)}:${exactJson(inner)}`).join(",")}}`;
 }
 
-/** Returns the same data as parsing {@link exactJson}. Objects with the same `ssh` block share its data. */
+/** Returns the same data as parsing {@link exactJson}. Objects with the same `ssh` block or large map share its data. */
 export function toJsonData(value: Value | undefined): Json {
   const data = value?.data ?? null;
   if (data === null || typeof data !== "object") return data;
   if (isElements(data)) return data.map(toJsonData);
-  if (!(data instanceof CompactEntries)) return JSON.parse(exactJson(value));
+  if (!isEntries(data)) return JSON.parse(exactJson(value));
+  if (!(data instanceof CompactEntries))
+    return data.size < minMemoizedEntries ? toMapData(data) : toLargeMapData(data);
   const object = { ...getBlank(data.layout) };
   data.forEach((inner, name) => {
     if (isUnknown(inner)) delete object[name];
@@ -41,6 +43,13 @@ export function toJsonData(value: Value | undefined): Json {
   });
   return object;
 }
+
+function toMapData(entries: ReadonlyMap<string, Value>): Json {
+  const known = sortedEntries(entries).filter(([, inner]) => !isUnknown(inner));
+  return Object.fromEntries(known.map(([name, inner]) => [name, toJsonData(inner)]));
+}
+
+const toLargeMapData = memoize(toMapData);
 
 const toLoginData = memoize<Value, Json>(toJsonData);
 

@@ -5,7 +5,7 @@
  * A path could change between being checked and being used. This race is acceptable because the attacker only supplies
  * files and cannot run processes on this machine.
  */
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, isAbsolute, resolve } from "node:path";
 import { findWorkingTree, isProtected } from "./checkout-directories.ts";
 import { isInside, type ResolvedPath, resolvePath, systemError } from "./resolve-path.ts";
 
@@ -64,15 +64,22 @@ export function setReadFilter(filter: typeof readFilter): void {
   readFilter = filter;
 }
 
-const readPaths = new Set<string>();
+/** The paths as they were given, by working directory. Most runs never list them, so they are resolved only then. */
+const readPaths = new Map<string, Set<string>>();
 
 /** Returns the absolute paths that this process has read or tried to read. */
-export const listReadPaths = (): readonly string[] => [...readPaths];
+export function listReadPaths(): readonly string[] {
+  const resolved = [...readPaths].flatMap(([directory, paths]) =>
+    [...paths].map((path) => resolve(directory, path)),
+  );
+  return [...new Set(resolved)];
+}
 
 /** Applies only the function of {@link setReadFilter} to a path, and records the path for {@link listReadPaths}. */
 export function applyReadFilter(path: string): void {
   readFilter?.(path);
-  readPaths.add(resolve(path));
+  const directory = isAbsolute(path) ? "/" : process.cwd();
+  readPaths.getOrInsertComputed(directory, () => new Set()).add(path);
 }
 
 /** Returns whether `-untrusted` is in effect. */

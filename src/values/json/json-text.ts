@@ -104,8 +104,8 @@ function read(reading: JsonParseContext, selection: JsonSelection): Json {
   switch (scanner.kind()) {
     case "object": {
       const object = newJsonObject();
-      scanner.object((text) => {
-        const key = share(text);
+      // V8 interns the names of properties itself.
+      scanner.object((key) => {
         const inner = selection === true ? true : selectMember(selection, key, object);
         if (inner === undefined) scanner.skip();
         else object[key] = read(reading, inner);
