@@ -45,6 +45,9 @@ export function simulatedHosts(
       async query({ text }) {
         questions++;
         if (latency > 0) await delay(latency);
+        // No file is older than the host. See is-stock-file.ts.
+        const comparedFiles = text.match(/ -ot \/etc\/machine-id /g);
+        if (comparedFiles) return successResult("n\n".repeat(comparedFiles.length));
         if (text.includes("/etc/machine-id")) return successResult(`machine ,${login.address},net\n`);
         // Three empty fields mean that a path is private. See path-rule-query.sh.
         const checkedPaths = text.match(/^c3x_print_verdict /gm);
