@@ -376,9 +376,11 @@ export function createProvider({
     stepBatches: {
       familyOf(type, planned) {
         const kind = getKind(type);
-        return kind.role === "step"
-          ? kind.execution?.batch?.group(toConfigRequest(kind, plainObject(planned)))
-          : undefined;
+        if (kind.role !== "step") return undefined;
+        const name = kind.execution?.batch?.group(toConfigRequest(kind, plainObject(planned)));
+        return name === undefined
+          ? undefined
+          : { name, startsServices: kind.execution!.started !== undefined };
       },
       apply(requests, { begin, ended }) {
         for (const request of requests) recordSuperseded(context, request);

@@ -405,6 +405,13 @@ export interface ApplyResponse {
   readonly hasOutdatedPlan?: true;
 }
 
+/** The batch group of a step. */
+interface StepFamily {
+  readonly name: string;
+  /** Whether the step can start a service, which the next step may need on another host. */
+  readonly startsServices?: boolean;
+}
+
 /**
  * Methods that apply several consecutive steps on one host together, to save SSH round trips. The Terraform plugin
  * protocol has no equivalent.
@@ -414,7 +421,7 @@ export interface StepBatchProviderMethods {
    * Returns the batch group of a resource, such as `files` or `users`. Adjacent steps in the same group can be
    * applied together. Returns undefined if the resource cannot be batched.
    */
-  familyOf(type: string, planned: Value): string | undefined;
+  familyOf(type: string, planned: Value): StepFamily | undefined;
   /**
    * Applies requests from the start of the list, up to the first that cannot be batched or that fails. It is possible
    * that no request is applied.

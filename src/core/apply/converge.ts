@@ -59,6 +59,8 @@ export interface ConvergeResult {
   readonly outcome: { readonly attributes: PlainObject; readonly changed: boolean } | undefined;
   /** Set if the step has performed no operation, and no other process has made its change since the step began. */
   readonly idle?: IdleReason | undefined;
+  /** The number of steps whose changes were made together with this one, including itself. Defaults to 1. */
+  readonly transactionSize?: number;
   /** The delivered files that later steps edit. */
   readonly editedFiles?: EditedFileRecords;
 }

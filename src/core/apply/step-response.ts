@@ -108,9 +108,10 @@ function getIdleReason({ idle, outcome }: ConvergeResult): ApplyResponse["idle"]
   return outcome?.changed === false ? "no_change_reported" : undefined;
 }
 
-function recordServiceStart(step: StartedStep, { facts: after }: ConvergeResult): void {
-  const start = findServiceStart(step, after);
-  if (start !== undefined) step.context.restarts.recordStart(getRoute(step.session), start, step.changeCount);
+function recordServiceStart(step: StartedStep, { facts, transactionSize }: ConvergeResult): void {
+  const start = findServiceStart(step, facts);
+  if (start === undefined) return;
+  step.context.restarts.recordStart(getRoute(step.session), start, step.changeCount, transactionSize);
 }
 
 /** Writes the record of a step that gets a new revision without an operation, because an earlier step may have made its change. */

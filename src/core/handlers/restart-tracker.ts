@@ -23,8 +23,9 @@ export interface RestartTracker {
   /**
    * Records that a step has started a stopped service.
    * @param before the host's change counter before the step read the service's status
+   * @param steps the number of steps in the transaction, which starts its services after it has written all files
    */
-  recordStart(host: Route, start: ServiceStart, before: number): void;
+  recordStart(host: Route, start: ServiceStart, before: number, steps?: number): void;
   /**
    * Returns the details of the service's start if a step has just started it and nothing else has changed on the host
    * since. A restart may then be skipped.
@@ -84,10 +85,10 @@ export function createRestartTracker(
       if (renewal.isRestart && !isFinal) return false;
       return renewed.get(renewal.serviceKey) === changes;
     },
-    recordStart(name, start, before) {
+    recordStart(name, start, before, steps = 1) {
       const changes = changeCount(name);
       // If another change has overlapped with the start, the start is never recent.
-      const isAlone = changes === before + changesPerStep;
+      const isAlone = changes === before + steps * changesPerStep;
       const record = isAlone ? { start, changes, verifiedAt: now() } : { start, changes: -1 };
       getHost(name).started.set(start.serviceKey, record);
     },

@@ -216,17 +216,12 @@ function reportScriptWarnings(
   response: CommandResponse,
 ): CommandResponse {
   const errorOutput = response.stderr.toString("utf8").trim();
-  if (operation.warns !== undefined && errorOutput !== "") {
-    const maskLine = operation.do === "command" ? createLineMask(operation, response) : undefined;
-    const reported = formatOutputTail(errorOutput, maskLine);
-    note?.(
-      warningDiagnostic(
-        "command-warning",
-        operation.warns,
-        [`The output on ${login.host} was:`, ...reported].join("\n"),
-      ),
-      operation,
-    );
+  const parts = operation.do === "script" ? operation.splitWarnings?.(errorOutput) : undefined;
+  for (const [cause, output] of parts ?? [[operation, errorOutput] as const]) {
+    if (cause.warns === undefined || output === "") continue;
+    const maskLine = cause.do === "command" ? createLineMask(cause, response) : undefined;
+    const detail = [`The output on ${login.host} was:`, ...formatOutputTail(output, maskLine)].join("\n");
+    note?.(warningDiagnostic("command-warning", cause.warns, detail), cause);
   }
   return response;
 }

@@ -30,6 +30,7 @@ import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { findRestoredMarker, listOverwrittenStores, listStores, savesFiles } from "../restore/index.ts";
+import type { QueueKey } from "./batch-queue.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
 /** A step or a removal in a batch, together with its operations. */
@@ -63,14 +64,16 @@ export async function findQueueKey(
   step: GuardedStep,
   object: PlainObject,
   instance: Value,
-): Promise<string | undefined> {
+): Promise<QueueKey | undefined> {
   const group = step.kind.execution?.batch?.group(toConfigRequest(step.kind, object));
   const saving = group && getSavingScope(step, object, instance);
   if (saving === undefined) return undefined;
   // All guarded changes of a host wait for one lock. The change itself reports a failed query.
   const isGuarded = await isGuardedObject(step, object).catch(() => false);
+  const name = JSON.stringify([step.kind.type, group, saving]);
+  if (!isGuarded && step.kind.execution!.batch!.spansLocks) return { name };
   const lock = isGuarded ? "" : lockKey(step, object);
-  return lock === undefined ? undefined : JSON.stringify([step.kind.type, group, saving, lock]);
+  return lock === undefined ? undefined : { name, lock };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** @module Passes the steps of a batch to the batch hooks of their kind. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import { createIsIgnored, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { BatchStep, PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 
@@ -12,6 +12,7 @@ export const predictInBatch = (
 ): ReadResult<unknown> | undefined =>
   kind.execution!.batch!.predict({
     step: withStepDefaults(kind, step),
+    isIgnored: createIsIgnored(step.desired),
     earlier,
     // Computed lazily, because a batch can have hundreds of steps and most resource types never use this list.
     get earlierOfKind() {

@@ -49,11 +49,9 @@ export async function applyAsTransaction(
   merged: readonly Operation[],
   report: OutcomeReporter,
 ): Promise<void> {
+  const changing = members.filter(({ operations }) => operations.length > 0);
   // If either of these requests throws, all steps fail. Reporting them as not started would lose their handlers.
-  const { failure } = await performMerged(
-    members.filter(({ operations }) => operations.length > 0),
-    merged,
-  );
+  const { failure } = await performMerged(changing, merged);
   const read = await Promise.all(members.map(({ work, desired }) => readAfterApply(work, desired)));
   const remaining = await Promise.all(
     members.map(({ work }, i) =>
@@ -64,7 +62,7 @@ export async function applyAsTransaction(
     ),
   );
   const done = members.map((member, i) =>
-    remaining[i] === 0 ? resultIfVerified(member, read[i]!) : undefined,
+    remaining[i] === 0 ? resultIfVerified(member, read[i]!, changing.length) : undefined,
   );
   // The package manager can fail even though every step reached its desired state, for example because of an unrelated
   // broken package. Report that error on the first step with changes, as if it had been applied alone.
@@ -154,11 +152,13 @@ export async function performMerged(
 function resultIfVerified(
   { work, desired, operations }: BatchedStep,
   after: ReadResult<unknown>,
+  transactionSize: number,
 ): ConvergeResult | undefined {
   try {
     return {
       ...verifiedResult(work, desired, [], after),
       idle: operations.length === 0 ? "up_to_date" : undefined,
+      transactionSize,
     };
   } catch {
     return undefined;

@@ -23,7 +23,7 @@ async function listStages(body: string, layout: readonly (readonly string[])[], 
   let stages: readonly StageSummary[] = [];
   const { provider } = memoryHosts(layout.flat());
   // A provider may decline every batch during the apply.
-  const stepBatches = { familyOf: () => "things", apply: async () => {} };
+  const stepBatches = { familyOf: () => ({ name: "things" }), apply: async () => {} };
   const { diagnostics } = await runSharded({
     configuration: await loadConfiguration(directory, { kinds: memoryKinds }),
     createProvider: () => ({ ...provider(), ...(batchesSteps && { stepBatches }) }),

@@ -26,6 +26,8 @@ export interface PrefetchRequest<S, F = unknown> {
 /** The input of {@link BatchHooks.predict}. */
 export interface BatchPredictRequest<S, F> {
   readonly step: BatchStep<F, Stored<S>>;
+  /** Checks whether a setting of the step is externally managed. */
+  readonly isIgnored: (name: keyof S & string) => boolean;
   /** The earlier steps in the batch that change the host, in order. They may have other resource types. */
   readonly earlier: readonly PreparedBatchStep[];
   /** The steps in `earlier` that have the same resource type as this step. */
@@ -57,6 +59,11 @@ export interface BatchHooks<S, F> {
    * removes its objects one at a time.
    */
   readonly mergesRemovals?: true;
+  /**
+   * Whether concurrent requests are batched even if they would not wait for the same lock. That is worthwhile if `merge`
+   * saves work on the host.
+   */
+  readonly spansLocks?: true;
 }
 
 /** The input of {@link ExecutionHooks.result}. */

@@ -115,6 +115,11 @@ export interface ScriptOperation {
    */
   readonly warns?: string;
   /**
+   * Divides that output among the operations that a merged script replaces, whose `warns` then applies.
+   * @internal
+   */
+  readonly splitWarnings?: (output: string) => readonly (readonly [ScriptOperation, string])[];
+  /**
    * The timeout in seconds for a script that runs on a dedicated SSH channel. Defaults to `command_timeout` from the
    * SSH settings.
    */

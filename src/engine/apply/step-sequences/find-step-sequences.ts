@@ -2,6 +2,8 @@
  * @module Finds step sequences: adjacent steps of a similar type, such as several packages, that can be sent to a host
  * together. Hosts do not wait for each other between the steps of a sequence.
  */
+
+import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { instanceAddress } from "../../../values/address.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
@@ -99,7 +101,12 @@ export function getStepFamily(
   const of = ({ type, config, planned, decision }: PlannedInstance) =>
     isWhollyKnown(config) && !decision.createFirst ? familyOf(type.name, planned) : undefined;
   const family = of(instances[0]!);
-  return family !== undefined && instances.every((one) => of(one) === family) ? family : undefined;
+  if (family === undefined || instances.some((one) => of(one)?.name !== family.name)) return undefined;
+  if (!family.startsServices) return family.name;
+  // A service may need one that the previous step starts on other hosts, so such steps keep waiting for each other.
+  const acting = instances.filter(({ planned }) => !isSkipped(planned));
+  const hosts = new Set(acting.map(({ subject }) => subject.host));
+  return JSON.stringify([family.name, ...[...hosts].sort()]);
 }
 
 /**

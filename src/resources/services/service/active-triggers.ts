@@ -13,6 +13,7 @@ import {
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import type { ServiceSettings } from "./schema.ts";
+import { withActions } from "./unit-actions.ts";
 import { qualifyName } from "./user-scope.ts";
 
 type StoppedService = Partial<Pick<Planned<ServiceSettings>, "running" | "masked">> & {
@@ -40,7 +41,11 @@ export function reportActiveTriggers(desired: StoppedService, facts: ServiceFact
   const report = script`${printActiveUnits(units, explanation)} >&2`;
   return units.length === 0
     ? []
-    : [{ ...quickScript(`check the triggers of ${desired.name}`, report), warns: summary }];
+    : [
+        withActions(quickScript(`check the triggers of ${desired.name}`, report, { warns: summary }), {
+          verb: "report",
+        }),
+      ];
 }
 
 /** Returns the plan's warnings for a service that is already stopped, so that the apply has no operation that could warn. */

@@ -28,6 +28,7 @@ export interface ServiceFacts {
   readonly running: boolean;
   /** Whether the facts were read from the unit files, because no manager runs, as in an image. */
   readonly isOffline?: true;
+  readonly isOneshot?: true;
   /** Whether the service is an inactive oneshot unit that has not failed. Such a unit may or may not have run. */
   readonly idle?: true;
   /** Whether the service is still starting up. `running` is also true in this state. */

@@ -20,6 +20,7 @@ import { reportActiveTriggers } from "./active-triggers.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import type { ServiceSettings } from "./schema.ts";
+import { type UnitAction, withActions } from "./unit-actions.ts";
 import { enableLingering, qualifyName, runInScope } from "./user-scope.ts";
 
 /** The state that a step declares for a service. A null setting is not managed. */
@@ -174,23 +175,29 @@ function listChanges(
   const operations: Operation[] = [];
   const differs = (setting: "running" | "enabled" | "masked") =>
     desired[setting] !== null && desired[setting] !== facts[setting];
+  const unit = facts.id ?? name;
+  const start: UnitAction = { verb: "start", unit, mayHaveFailed: facts.neverStarted !== true };
   const add = (
-    verb: string,
+    verb: "start" | "stop" | "enable" | "disable" | "mask" | "unmask",
     buildScript: InitSystem["start"] | undefined,
     extras?: Partial<ScriptOperation> | false,
   ) => {
     const script = buildScript?.(name, { ...facts, isReloaded: operations.length > 0 });
-    if (script !== undefined) operations.push({ ...serviceOperation(verb, name, script, system), ...extras });
+    if (script === undefined) return;
+    const operation = { ...serviceOperation(verb, name, script, system), ...extras };
+    // A step that changes a mask is never batched.
+    if (verb === "mask" || verb === "unmask") operations.push(operation);
+    else operations.push(withActions(operation, verb === "start" ? start : { verb, unit }));
   };
   if (differs("masked") && desired.masked === false) add("unmask", system.unmask);
   const starts = desired.running === true && differs("running") && !isCompletedOneshot(facts, prior);
-  const loads = starts && !facts.user ? findServicesByUnit(facts.id ?? name) : [];
+  const loads = starts && !facts.user ? findServicesByUnit(unit) : [];
   const rollback = loads.length > 0 && { loads, revert: lines([system.disable(name), system.stop(name)]) };
   const combined = starts && desired.enabled === true ? system.enableAndStart?.(name, facts) : undefined;
-  if (combined !== undefined)
-    return [
-      { ...serviceOperation("enable and start", name, combined, system), ...rollback, isCompound: true },
-    ];
+  if (combined !== undefined) {
+    const operation = { ...serviceOperation("enable and start", name, combined, system), ...rollback };
+    return [withActions({ ...operation, isCompound: true }, { verb: "enable", unit }, start)];
+  }
   if (differs("enabled")) {
     if (desired.enabled !== true) add("disable", system.disable);
     else if (facts.canEnable) add("enable", system.enable);

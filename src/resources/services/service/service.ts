@@ -22,6 +22,7 @@ import {
 } from "../../framework/index.ts";
 import { unitDirectory } from "../systemd_unit/facts.ts";
 import { warnOfActiveTriggers } from "./active-triggers.ts";
+import { serviceBatch } from "./batch.ts";
 import { errorDetails } from "./error-details.ts";
 import { isAlias, observeService, serviceFacts } from "./facts.ts";
 import { findServiceLockout } from "./lockout.ts";
@@ -121,6 +122,7 @@ export const serviceKind = defineStep({
   import: qualifiedNameImport,
   display: { removal: () => "is stopped and disabled" },
   execution: {
+    batch: serviceBatch,
     started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),
     explainMismatch: ({ settings, after }) =>
       after.state === "present" && isDown(after.facts, settings)

@@ -238,21 +238,6 @@ ${afterPause}
 ${verifyStaysUp(unit, raw("true"), 0)}`;
 }
 
-/**
- * Returns a script that starts units for the first time. It then stops those that have crashed or restarted within
- * a second, so that their steps start and watch them individually.
- */
-export const startNewUnits = (units: readonly string[]): Script => script`status=0
-for unit in ${units}; do systemctl start -- "$unit" || status=1; done
-sleep 1
-${lines(
-  units.map(
-    (unit) => script`(${verifyStaysUp(unit, raw("false"), 0)}
-[ "$again" = 0 ]) || { status=1; systemctl stop -- ${unit}; }`,
-  ),
-)}
-exit $status`;
-
 const canWatchInvocation = ({ id, neverStarted, recordsCrashes }: KnownUnitState): boolean =>
   id !== undefined && neverStarted === true && recordsCrashes === true;
 
@@ -407,6 +392,7 @@ function toServiceFacts(
     exists: !notFound || hasScript,
     running: isRunning(show),
     ...(show.has("Offline") ? { isOffline: true as const } : {}),
+    ...(show.get("Type") === "oneshot" ? { isOneshot: true as const } : {}),
     ...(isIdle(show) ? { idle: true as const } : {}),
     ...readActivation(show),
     ...(hasCrashed(show) ? { crashResult: excerpt(show.get("Result") ?? "unknown") } : {}),

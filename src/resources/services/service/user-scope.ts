@@ -22,6 +22,7 @@ import {
   switchUserFunctions,
 } from "../../framework/index.ts";
 import bindUserScope from "./bind-user-scope.sh";
+import { withActions } from "./unit-actions.ts";
 import userManagerLibrary from "./user-manager.sh";
 
 /** The settings that select a manager. Without a user, it is the system manager. */
@@ -108,10 +109,13 @@ export const runInScope = (user: string | null | undefined, operations: readonly
   });
 
 const lingeringOperation = (user: string, unless: Script): Operation =>
-  slowScript(
-    `enable lingering for ${user}`,
-    withUser(user, script`{ ${unless} || c3x_enable_lingering ${user}; }`),
-    { fallbackTimeout },
+  withActions(
+    slowScript(
+      `enable lingering for ${user}`,
+      withUser(user, script`{ ${unless} || c3x_enable_lingering ${user}; }`),
+      { fallbackTimeout },
+    ),
+    { verb: "prepare" },
   );
 
 /** Returns the operations that make a user's manager run now and after each boot. */

@@ -54,6 +54,8 @@ export interface UnitSources {
   /** The path of the managed file, relative to {@link unitDirectory}. */
   readonly file: string;
   readonly isMasked: boolean;
+  /** See {@link ServiceFacts.isCurrent}. */
+  readonly isCurrent?: boolean;
   readonly fragment: string;
   /** The loaded drop-ins, and those in {@link unitDirectory} that the next reload or boot will load. */
   readonly dropIns: readonly string[];
@@ -94,11 +96,11 @@ function toStates(
 ): readonly UnitStates[] {
   const units = new Map(listUnits(subjects).map((name, i) => [name, states[i]]));
   const toSources = (file: string): UnitSources => {
-    const { masked, fragment = "", dropIns = [] } = units.get(getUnit(file))!;
+    const { masked, isCurrent = false, fragment = "", dropIns = [] } = units.get(getUnit(file))!;
     const own = written.filter((path) =>
       path.startsWith(`${unitDirectory}/${file.replace(/\.d\/.*/, "")}.d/`),
     );
-    return { file, isMasked: masked, fragment, dropIns: [...new Set([...dropIns, ...own])] };
+    return { file, isMasked: masked, isCurrent, fragment, dropIns: [...new Set([...dropIns, ...own])] };
   };
   return subjects.map(([unit, ...files]) => ({
     unit: units.get(getUnit(unit)),

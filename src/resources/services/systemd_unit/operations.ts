@@ -1,4 +1,4 @@
-/** @module Writes, verifies and removes systemd unit files for the `systemd_unit` and `timer` steps. */
+/** @module Writes and removes systemd unit files for the `systemd_unit` and `timer` steps. */
 
 import { posix } from "node:path";
 import {
@@ -8,6 +8,10 @@ import {
   keepCopyAt,
   lines,
   type Operation,
+  quickScript,
+  raw,
+  type Script,
+  type ScriptOperation,
   script,
   slowScript,
   systemFile,
@@ -16,8 +20,10 @@ import {
 } from "../../framework/index.ts";
 import { reloadUnitsIfChanged } from "../service/daemon-reload-check.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
-import { managedUnits, vendorUnits } from "../service/user-scope.ts";
+import { withActions } from "../service/unit-actions.ts";
+import { managedUnits } from "../service/user-scope.ts";
 import { getUnitDirectory, isTemplate, loadableName, type UnitFacts } from "./facts.ts";
+import retireUnitsLibrary from "./retire-units.sh";
 
 /**
  * Returns an error if the unit files cannot be written, because systemd is not running, the user has no home directory
@@ -57,58 +63,24 @@ export function writeUnitFile(
   // -Z sets the SELinux labels. Not every mkdir has that option.
   const create = script`if c3x_has_selinux; then mkdir -pZ -- ${directory}; else mkdir -p -- ${directory}; fi`;
   return [
-    slowScript(`create ${directory}`, lines([hasSelinuxFunction, create])),
+    withActions(slowScript(`create ${directory}`, lines([hasSelinuxFunction, create])), { verb: "prepare" }),
     ...writeText(old, text, { ...options, mode: mode ?? "0644", owner: home.owner, group: home.group }),
   ];
 }
 
-/**
- * Returns an operation that checks new unit files with `systemd-analyze verify` before they are installed.
- *
- * A unit that systemd would reject is an error. Lines that systemd would ignore cause only a warning, because hosts may
- * run different versions. A missing executable is not reported, because a later step may install it.
- *
- * @param files the content of each file, keyed by its path relative to the unit directory
- * @param strict whether ignored lines are errors too
- */
-export function verifyUnit(unit: string, files: Readonly<Record<string, string>>, strict = false): Operation {
-  const copies = Object.entries(files).map(
-    ([name, text]) => script`mkdir -p "$d"/${posix.dirname(name)} && printf %s ${text} >"$d"/${name} || exit`,
-  );
-  return slowScript(
-    `verify the unit ${unit}`,
-    script`command -v systemd-analyze >/dev/null || exit 0
-d=$(mktemp -d "\${c3x_scratch-/run}/.conn3x-XXXXXX") || exit
-trap 'rm -rf "$d"' EXIT
-trap 'exit 1' HUP INT TERM PIPE
-${lines(copies)}
-# In the real runtime directory, the check would replace the socket of a user's manager.
-messages=$(XDG_RUNTIME_DIR=$d SYSTEMD_UNIT_PATH=$d: systemd-analyze \${c3x_manager:+--user} --man=no verify -- ${loadableName(unit)} 2>&1)
-case $messages in
-  *${`${loadableName(unit)} has a bad unit file setting`}* | *${`${loadableName(unit)} failed to load`}* ${strict ? script`| *"$d/"*[Ii]gnoring*` : []})
-    printf '%s\n' "$messages" | sed "s|$d/||" >&2; exit 1 ;;
-  *"$d/"*) printf '%s\n' "$messages" | sed -n "s|^$d/||p" >&2 ;;
-esac`,
-    {
-      warns: `systemd reported problems in the unit file of ${unit}`,
-      advice: "No unit file was changed.",
-      isContained: true,
-    },
-  );
-}
-
-export const reloadUnits = slowScript("reload the systemd configuration", script`systemctl daemon-reload`, {
-  isContained: true,
-});
+export const reloadUnits: ScriptOperation = withActions(
+  slowScript("reload the systemd configuration", script`systemctl daemon-reload`, { isContained: true }),
+  { verb: "reload" },
+);
 
 /**
  * Returns an operation that reloads systemd if it has outdated unit files, for example because an interrupted run wrote
  * them but did not reload.
  */
-export const reloadIfStale = (unit: string): Operation =>
-  slowScript("reload the systemd configuration", reloadUnitsIfChanged(loadableName(unit)), {
-    isContained: true,
-  });
+export const reloadIfStale = (unit: string): Operation => ({
+  ...reloadUnits,
+  script: reloadUnitsIfChanged(loadableName(unit)),
+});
 
 /**
  * Returns an operation that recreates the links of a unit from its `[Install]` section. For a template, it does so for
@@ -128,29 +100,39 @@ systemctl daemon-reload`,
   );
 }
 
+/** Defines `c3x_retire_units`. */
+export const retireUnitsFunction: Script = raw(retireUnitsLibrary);
+
+/** Returns an operation that stops and disables units, unless a package also provides them. */
+export const retireUnits = (units: readonly string[]): Operation =>
+  withActions(
+    slowScript(
+      `remove ${units.join(" and ")}`,
+      lines([retireUnitsFunction, script`c3x_retire_units ${units}`]),
+      {
+        isContained: true,
+      },
+    ),
+    ...units.map((unit) => ({ verb: "retire", unit }) as const),
+  );
+
 /**
- * Returns an operation that stops and disables units, and then removes their files. A unit that a package also provides
+ * Returns the operations that stop and disable units, and then remove their files. A unit that a package also provides
  * keeps running and falls back to the package's file.
  */
-export const removeUnits = (units: readonly string[]): Operation =>
-  slowScript(
+export const removeUnits = (units: readonly string[]): readonly Operation[] => [
+  retireUnits(units),
+  quickScript(
     `remove ${units.join(" and ")}`,
     script`for unit in ${units}; do
   # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
   [ -f ${managedUnits}/"$unit" ] && ! [ -L ${managedUnits}/"$unit" ] || continue
-  provided=
-  for d in ${vendorUnits}; do [ ! -e "$d/$unit" ] || provided=1; done
-  if [ -z "$provided" ]; then
-    case $unit in *@.*) all="\${unit%@*}@*\${unit##*@}" ;; *) all=$unit ;; esac
-    systemctl stop -- "$all" || ! systemctl is-active --quiet -- "$all" || exit
-    systemctl disable --no-reload -- "$unit" || exit
-    systemctl reset-failed -- "$all" 2>/dev/null
-  fi
   ${keepCopyAt(script`${managedUnits}/"$unit"`)}
   rm -f -- ${managedUnits}/"$unit" "\${c3x_stamps-/var/lib/systemd/timers}/stamp-$unit" || exit
-done
-systemctl daemon-reload`,
-  );
+done`,
+  ),
+  reloadUnits,
+];
 
 /** Returns the lines of the `[Install]` section that determine which links `systemctl enable` creates. */
 export const extractInstallSettings = (content: string): string =>

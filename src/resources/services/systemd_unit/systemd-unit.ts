@@ -59,12 +59,12 @@ import {
   reloadIfStale,
   reloadUnits,
   removeUnits,
-  verifyUnit,
   writeUnitFile,
 } from "./operations.ts";
 import { describeKeptValues, dropInFollowUp, dropInsSection, warnOfOverrides } from "./overrides.ts";
 import { type UnitSettings, unitSettings } from "./schema.ts";
-import { changesCalendar, pauseTimer, resumeTimer } from "./timer-schedule.ts";
+import { changesCalendar, pauseTimers, resumeTimers } from "./timer-schedule.ts";
+import { verifyUnit } from "./verify-units.ts";
 
 /** Returns the path of the unit file or drop-in, relative to the unit directory. */
 const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_in">): string =>
@@ -293,9 +293,10 @@ function installUnit({
   const operations: Operation[] = [];
   if (write.length > 0) {
     const change = [...write, reloadUnits];
+    const isNew = !unit!.exists && desired.drop_in === null && file!.content === undefined;
     const willRun = unit!.exists && (unit!.running || desired.running === true);
     operations.push(
-      verifyUnit(name, { [fileName(desired)]: content }),
+      verifyUnit({ unit: name, files: { [fileName(desired)]: content }, isNew }),
       ...(willRun && changesCalendar(name, getFileText(file!), content)
         ? withPausedTimer(name, change)
         : change),
@@ -329,9 +330,9 @@ const editsOnlyState = (changes: PlanContext["changes"] = []): boolean =>
 
 /** Surrounds a change of a timer's calendar with the operations that keep the change from starting the job. */
 const withPausedTimer = (timer: string, change: readonly Operation[]): readonly Operation[] => [
-  pauseTimer(timer),
+  pauseTimers([timer]),
   ...change,
-  resumeTimer(timer),
+  resumeTimers([timer]),
 ];
 
 function removeUnit(
@@ -339,7 +340,7 @@ function removeUnit(
   { files: [file], unit }: UnitFacts,
 ): readonly Operation[] {
   if (file?.content === undefined) return [];
-  if (prior.drop_in === null) return [removeUnits([prior.name])];
+  if (prior.drop_in === null) return removeUnits([prior.name]);
   const directory = `${getUnitDirectory(unit)}/${prior.name}.d`;
   const change = [
     ...removeText(file, { path: getFilePath(prior, unit), follow: false }),

@@ -1,6 +1,7 @@
 /** @module Changes the calendar of a systemd timer without starting its job. See systemd.timer(5). */
 
 import { type Operation, raw, script, slowScript } from "../../framework/index.ts";
+import { withActions } from "../service/unit-actions.ts";
 import startTimerLibrary from "./start-timer.sh";
 
 const extractCalendar = (text: string): string =>
@@ -11,16 +12,24 @@ export const changesCalendar = (unit: string, before: string, after: string): bo
   unit.endsWith(".timer") && extractCalendar(before) !== extractCalendar(after);
 
 /**
- * Returns an operation that stops a timer before its calendar changes. When systemd reloads an active timer, it applies
+ * Returns an operation that stops timers before their calendar changes. When systemd reloads an active timer, it applies
  * the new calendar to the time since the last run, and starts the job at once if an event falls into that time.
  */
-export const pauseTimer = (timer: string): Operation =>
-  slowScript(`stop ${timer}`, script`systemctl stop -- ${timer}`);
+export const pauseTimers = (timers: readonly string[]): Operation =>
+  withActions(
+    slowScript(`stop ${timers.join(", ")}`, script`systemctl stop -- ${timers}`, { isContained: true }),
+    ...timers.map((unit) => ({ verb: "pause", unit }) as const),
+  );
 
-/** Returns an operation that reloads systemd and starts a stopped timer, which then fires only for future events. */
-export const resumeTimer = (timer: string): Operation =>
-  slowScript(
-    `start ${timer}`,
-    script`${raw(startTimerLibrary)}
-c3x_start_timer_from_now ${timer}`,
+/** Returns an operation that reloads systemd and starts stopped timers, which then fire only for future events. */
+export const resumeTimers = (timers: readonly string[]): Operation =>
+  withActions(
+    slowScript(
+      `start ${timers.join(", ")}`,
+      script`${raw(startTimerLibrary)}
+c3x_start_timer_from_now ${timers}`,
+      { isContained: true },
+    ),
+    { verb: "reload" },
+    ...timers.map((unit) => ({ verb: "resume", unit }) as const),
   );

@@ -24,9 +24,10 @@ import {
   type Problems,
   planRenderedText,
   quickScript,
-  raw,
   reportReadFailure,
   requireAccounts,
+  type Script,
+  type ScriptOperation,
   type Stored,
   script,
   slowScript,
@@ -35,6 +36,7 @@ import {
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { offlineUnitsFunction } from "../service/systemd.ts";
+import { type UnitAction, withActions } from "../service/unit-actions.ts";
 import {
   enableLingering,
   needScopeUser,
@@ -44,16 +46,18 @@ import {
 } from "../service/user-scope.ts";
 import { commandAdvice } from "../shared/job-secrets.ts";
 import { requireUser } from "../shared/job-user-check.ts";
-import { claimUnitFile, type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {
-  checkUnitFiles,
-  reloadIfStale,
-  removeUnits,
-  verifyUnit,
-  writeUnitFile,
-} from "../systemd_unit/operations.ts";
+  claimUnitFile,
+  getUnitDirectory,
+  type UnitFacts,
+  unitDirectory,
+  unitFacts,
+} from "../systemd_unit/facts.ts";
+import { checkUnitFiles, reloadIfStale, removeUnits, writeUnitFile } from "../systemd_unit/operations.ts";
 import { dropInFollowUp, warnOfOverrides } from "../systemd_unit/overrides.ts";
-import { pauseTimer, resumeTimer } from "../systemd_unit/timer-schedule.ts";
+import { pauseTimers, resumeTimers } from "../systemd_unit/timer-schedule.ts";
+import { verifyUnit } from "../systemd_unit/verify-units.ts";
+import { timerBatch } from "./batch.ts";
 import { environmentFileName, planFiles, readUnits, removeVariables } from "./environment-file.ts";
 import { parseUnits } from "./parse-units.ts";
 import { renderedSettings, type TimerSettings, timerSettings } from "./schema.ts";
@@ -77,6 +81,7 @@ export const timerKind = defineStep({
   occupies: {
     id: { from: ["name", "user_scope"], format: ({ settings }) => qualifyName(settings.name, settings) },
     paths: ["timer", "service", "service-environment"].map((type) => `${unitDirectory}/{name}.${type}`),
+    lock: ({ settings }) => `${unitDirectory}/${qualifyName(unitNames(settings)[0], settings)}`,
     claims: ({ settings, realNames }) => [
       ...needScopeUser(settings),
       ...claimUnitState(
@@ -137,9 +142,10 @@ export const timerKind = defineStep({
   apply: installTimer,
   delete: ({ prior, facts }) =>
     facts.files.some(({ content }) => content)
-      ? runInScope(prior.user_scope, [removeUnits(unitNames(prior)), ...removeVariables(prior, facts)])
+      ? runInScope(prior.user_scope, [...removeUnits(unitNames(prior)), ...removeVariables(prior, facts)])
       : [],
   import: qualifiedNameImport,
+  execution: { batch: timerBatch },
 });
 
 function validateTimer({ config }: ValidateRequest<TimerSettings>): Problems {
@@ -191,37 +197,65 @@ function installTimer({
   const lingering = running ? enableLingering(unit!) : [];
   const inScope = (operations: readonly Operation[]) => runInScope(desired.user_scope, operations);
   if (writes.length === 0 && unit!.enabled === enabled && unit!.running === running)
-    return [...lingering, ...inScope(prior === undefined ? [] : [reloadIfStale(timer)])];
-  const checks = [
-    ...(files[0]!.content === undefined ? [requireFreeName(service)] : []),
+    return [...lingering, ...inScope(prior === undefined || isLoaded(facts) ? [] : [reloadIfStale(timer)])];
+  const mayBeTaken = files[0]!.content === undefined && facts.sources?.[1]?.fragment !== "";
+  const requirements = [
+    ...(mayBeTaken ? [requireFreeName(service)] : []),
     ...requireUser(desired.user ?? undefined),
-    verifyUnit(timer, { [timer]: texts[0] ?? "", [service]: texts[1] ?? "" }, true),
+  ];
+  const checks = [
+    ...requirements.map((one) => withActions(one, { verb: "check" })),
+    verifyUnit({
+      unit: timer,
+      files: { [timer]: texts[0] ?? "", [service]: texts[1] ?? "" },
+      isStrict: true,
+    }),
   ];
   const oldText = getFileText(files[0]!);
   const newText = texts[0] ?? oldText;
   // A restart triggers `on_boot` again, so an active timer is restarted only if its times have changed.
   const pauses = unit!.running && extractTimes(oldText) !== extractTimes(newText);
   const resumes = running && oldText !== "" && (pauses || !unit!.running);
-  const install = enabled ? "enable" : "disable";
-  const finish = script`systemctl daemon-reload && systemctl ${running ? "start" : "stop"} -- ${timer}`;
   return [
-    ...inScope([...(writes.length === 0 ? [] : checks), ...(pauses ? [pauseTimer(timer)] : []), ...writes]),
-    ...lingering,
     ...inScope([
-      slowScript(
-        `${install} ${timer}`,
-        script`systemctl ${install} --no-reload -- ${timer}${resumes ? raw("") : script` && ${finish}`}`,
-      ),
-      ...(resumes ? [resumeTimer(timer)] : []),
+      ...(writes.length === 0 ? [] : checks),
+      ...(pauses ? [pauseTimers([timer])] : []),
+      ...writes,
     ]),
+    ...lingering,
+    ...inScope(
+      resumes
+        ? [changeTimerState(timer, enabled!), resumeTimers([timer])]
+        : [changeTimerState(timer, enabled!, running ? "start" : "stop")],
+    ),
   ];
 }
+
+/** Returns an operation that enables or disables a timer. With a `command`, it then reloads systemd and runs that. */
+function changeTimerState(unit: string, isEnabled: boolean, command?: "start" | "stop"): Operation {
+  const verb = isEnabled ? "enable" : "disable";
+  const link = script`systemctl ${verb} --no-reload -- ${unit}`;
+  const build = (body: Script, ...actions: UnitAction[]) =>
+    withActions(slowScript(`${verb} ${unit}`, body, { isContained: true }), { verb, unit }, ...actions);
+  if (command === undefined) return build(link);
+  return build(
+    script`${link} && systemctl daemon-reload && systemctl ${command} -- ${unit}`,
+    { verb: "reload" },
+    { verb: command === "start" ? "activate" : "stop", unit },
+  );
+}
+
+/** Checks whether systemd has loaded both files as they are now. `NeedDaemonReload` is reliable for a loaded file. */
+const isLoaded = ({ unit, sources }: UnitFacts): boolean =>
+  sources?.every(
+    ({ file, fragment, isCurrent }) => isCurrent && fragment === `${getUnitDirectory(unit)}/${file}`,
+  ) === true;
 
 /**
  * Returns an operation that fails if another service already has the name. Otherwise a timer named `nginx` would
  * replace the web server's unit.
  */
-const requireFreeName = (service: string): Operation =>
+const requireFreeName = (service: string): ScriptOperation =>
   quickScript(
     `create ${service}`,
     script`${offlineUnitsFunction}
