@@ -173,6 +173,7 @@ export class Unit {
   /** Returns the steps of this circuit whose results an expression reads. */
   listUsedSteps(expr: Expr): readonly Member[] {
     const used = new Set([...this.withDependencies(expr.source)].join().match(/(?<![\w.])step\.\w+/g));
+    if (used.size === 0) return [];
     return this.members.filter(({ name }) => used.has(`step.${name}`));
   }
 

@@ -80,6 +80,7 @@ function reportOverlappingLines(frame: Frame, later: Member): void {
   };
   for (const one of later.kind === "line" ? frame.body.unit.members : []) {
     if (one.kind !== "line" || one.settings.get("path")?.source !== path) continue;
+    if (!one.settings.has("regexp") && !later.settings.has("regexp")) continue;
     if (literalValue(and(one.when, later.when)) !== false && (replaces(one, later) || replaces(later, one)))
       frame.run.outcomes.differ(later.task, "overlapping-lines", `The other step is ${one.name}.`);
   }
