@@ -17,6 +17,8 @@ interface TrieNode {
 /** An index of strings that can quickly find which of them occur at a given position in some text. */
 export class StringSearchTrie {
   readonly #roots = new Map<string, TrieNode>();
+  /** The digests of the roots' keys. They rule out most positions of a text without creating a substring. */
+  readonly #rootDigests = new Set<number>();
   readonly #minLength: number;
 
   /** @param minLength the length, in characters, of the shortest string that may be added */
@@ -25,6 +27,7 @@ export class StringSearchTrie {
   }
 
   add(string: string): void {
+    this.#rootDigests.add(this.#digestRootKey(string, 0));
     let level = this.#roots;
     for (let size = this.#minLength; ; size *= 2) {
       const prefix = string.slice(0, size);
@@ -42,6 +45,7 @@ export class StringSearchTrie {
    * matches.
    */
   findAt(text: string, position: number): readonly string[] | undefined {
+    if (!this.#rootDigests.has(this.#digestRootKey(text, position))) return undefined;
     let found: string[] | undefined;
     let level = this.#roots;
     for (let size = this.#minLength; position + size <= text.length; size *= 2) {
@@ -56,5 +60,10 @@ export class StringSearchTrie {
       level = node.children;
     }
     return found;
+  }
+
+  /** Combines the first and the last character of the root key that starts at a position. */
+  #digestRootKey(text: string, position: number): number {
+    return (text.charCodeAt(position) << 8) ^ text.charCodeAt(position + this.#minLength - 1);
   }
 }
