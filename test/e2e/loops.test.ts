@@ -40,6 +40,14 @@ const loops: Record<string, readonly [steps: Record<string, string>, list: strin
   ],
   "cron files": [{ cron: job }, "grep -h true /etc/cron.d/job*"],
   crontabs: [{ cron: `${job}\ncrontab = "plain"` }, "crontab -l -u plain | grep true"],
+  mounts: [
+    { mount: 'path = "/srv/m${each.key}"\nsource = "tmpfs"\ntype = "tmpfs"' },
+    "findmnt --fstab -no TARGET | xargs -n1 findmnt -n | grep ^/srv/m",
+  ],
+  "sshd settings": [
+    { sshd: 'name = "m${each.key}"\nmatch = "User m${each.key}"\nsettings = { MaxSessions = 3 }' },
+    "for n in $(seq 100 140); do sshd -T -C user=m$n | grep -ix 'maxsessions 3'; done",
+  ],
   units: [
     {
       systemd_unit: `name = "worker\${each.key}.service"\nrunning = true\ncontent = "[Service]\\nExecStart=/bin/sleep 600\\n"`,

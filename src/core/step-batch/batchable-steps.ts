@@ -19,7 +19,7 @@ import { requestCopies } from "../copies/request-copies.ts";
 import { hasPendingRollback, isGuardedObject } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import type { GuardedChange, GuardedStep } from "../guards/find-guarded-change.ts";
-import { findServicesOfObject, hasOwnRollback, isNetworkObject } from "../guards/kind-safeguards.ts";
+import { findServicesOfObject, hasOwnRollback, isMount, isNetworkObject } from "../guards/kind-safeguards.ts";
 import { isFullySaved } from "../guards/protect-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -177,15 +177,21 @@ async function decideMember(
   const followsWrite = getFacts(found) !== getFacts(work.found);
   if (followsWrite && listSecrets(work.kind, work.desired).length > 0) return undefined;
   if (findRefusal(paths) !== undefined) return undefined;
-  // An earlier step of the batch may open up a path, and only guarded operations would notice that.
-  if (earlier.length > 0 && !paths.every(isGuarded)) return undefined;
+  // An earlier step of the batch may open up a path. Guarded operations notice that, and so does a batch of mounts.
+  const checksPathsAgain = paths.every(isGuarded) || isMount(work.kind);
+  if (earlier.length > 0 && !checksPathsAgain) return undefined;
   const decided = await decideOperations(work, found, paths);
   const fitted = await fitIntoBatch(work, decided.desired, decided.operations, earlier);
   if (fitted === undefined) return undefined;
   if (fitted.operations.length === 0 && found.state !== "present") return undefined;
   await requestCopies(work, decided);
+  if (copiesInTrial(work, fitted.operations)) return undefined;
   return { ...step, ...decided, ...fitted, work };
 }
+
+/** Checks whether an unconfirmed change must copy a file first. A merged script cannot do that for single steps. */
+export const copiesInTrial = ({ progress }: HostChange, operations: readonly Operation[]): boolean =>
+  Boolean(progress.pendingCopies?.size) && operations.some((one) => one.do === "trial");
 
 /** Returns the operations as a batch runs them after those of `earlier`, or undefined if they must run alone. */
 export async function fitIntoBatch(

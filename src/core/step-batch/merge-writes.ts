@@ -29,6 +29,19 @@ export async function planWrites(members: readonly BatchedStep[]): Promise<reado
   return writes.flat();
 }
 
+/** Replaces adjacent writes of one file with a single write of the last content. Nothing can verify the versions in between. */
+export const mergeAdjacentPuts = (operations: readonly Operation[]): readonly Operation[] =>
+  adjacentGroups(operations, ([first], next) => changesOnlyContent(asPut(first), asPut(next))).map((run) => {
+    const [first] = run;
+    const last = run.at(-1)!;
+    return run.length > 1 && first.do === "put" && last.do === "put"
+      ? { ...first, content: last.content }
+      : first;
+  });
+
+const asPut = (operation: Operation): PutOperation | undefined =>
+  operation.do === "put" ? operation : undefined;
+
 const separateWrite = (member: BatchedStep): MergedFileWrite => ({
   members: [member],
   operations: member.operations,

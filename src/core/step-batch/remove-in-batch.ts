@@ -14,7 +14,14 @@ import { isEditConflict } from "../apply/repeat-on-conflict.ts";
 import { settle } from "../concurrency.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { type BatchOutcomes, createBatchQueue } from "./batch-queue.ts";
-import { type BatchMember, findQueueKey, fitIntoBatch, toBatchStep } from "./batchable-steps.ts";
+import {
+  type BatchMember,
+  copiesInTrial,
+  findQueueKey,
+  fitIntoBatch,
+  toBatchStep,
+} from "./batchable-steps.ts";
+import { mergeAdjacentPuts } from "./merge-writes.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 import { mergeOperations, performMerged } from "./transaction.ts";
 
@@ -43,7 +50,7 @@ async function removeAsBatch(removals: readonly Removal[]): Promise<BatchOutcome
   const members = await decideMembers(removals).catch(() => []);
   const changing = members.flatMap((member) => (member?.operations.length ? member : []));
   const merged = mergeOperations(changing);
-  const operations = merged ?? changing.flatMap((member) => member.operations);
+  const operations = mergeAdjacentPuts(merged ?? changing.flatMap((member) => member.operations));
   const performing = changing.length === 0 ? undefined : performMerged(changing, operations);
   const performed = await settle(Promise.resolve(performing));
   const result = performed.status === "fulfilled" ? performed.value : undefined;
@@ -80,7 +87,7 @@ async function decideMembers(removals: readonly Removal[]): Promise<readonly (Me
     if (found === undefined) break;
     const operations = await buildRemovalOperations(work, { ...read, found });
     const fitted = await fitIntoBatch(work, prior, operations, changing);
-    if (fitted === undefined) break;
+    if (fitted === undefined || copiesInTrial(work, operations)) break;
     const isSeparate = !fitted.guarded && !kind.execution!.batch!.merge;
     const member = { ...step, ...fitted, ...beginRemoval(work, fitted.operations, isSeparate), found, work };
     members.push(member);

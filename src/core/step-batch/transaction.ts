@@ -20,6 +20,7 @@ import type { ChangeProgress } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
 import { mergePendingCopies } from "../copies/pending-copies.ts";
 import { mergeGuardedChanges } from "../guards/find-guarded-change.ts";
+import { forgetGuardedPaths } from "../guards/guarded-paths.ts";
 import { hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import { deferStart } from "../handlers/deferred-start.ts";
@@ -145,6 +146,7 @@ export async function performMerged(
     return { failure: error, failed: progress.beganScript ? operations[progress.done] : undefined };
   } finally {
     if (!isRolledBack) for (const step of steps) step.progress.done++;
+    if (operations.some((one) => one.do === "trial")) forgetGuardedPaths(first.context, first.session);
   }
 }
 

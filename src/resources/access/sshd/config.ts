@@ -85,15 +85,28 @@ export function collectGlobalOptions(
   return Map.groupBy(files.has(mainFile) ? main : included, ({ keyword }) => keyword);
 }
 
-/** Returns the configuration files as they will be after the drop-in has been applied. */
-export function withDropIn(files: SshdConfigLinesByPath, dropIn: SshdDropInSettings): SshdConfigLinesByPath {
+/** The new lines of drop-in files by their paths. A file without lines is deleted. */
+export type DropInChanges = ReadonlyMap<string, readonly string[] | undefined>;
+
+/** Returns the configuration files as they will be after some drop-in files have been changed. */
+export function withDropInFiles(files: SshdConfigLinesByPath, changes: DropInChanges): SshdConfigLinesByPath {
   const after = new Map(files);
-  const lines = renderConfig(dropIn);
-  after.delete(getDropInPath(dropIn));
-  if (lines === undefined) return after;
-  if (lacksInclude(files)) after.set(mainFile, [includeLine, ...files.get(mainFile)!]);
-  return after.set(getDropInPath(dropIn), lines);
+  for (const [file, lines] of changes) {
+    if (lines === undefined) after.delete(file);
+    else after.set(file, lines);
+  }
+  const writesFile = changes.values().some((lines) => lines !== undefined);
+  if (writesFile && lacksInclude(files)) after.set(mainFile, [includeLine, ...files.get(mainFile)!]);
+  return after;
 }
+
+/** Returns the change that a step makes to its drop-in file. */
+export const toDropInChange = (dropIn: SshdDropInSettings): DropInChanges =>
+  new Map([[getDropInPath(dropIn), renderConfig(dropIn)]]);
+
+/** Returns the configuration files as they will be after the drop-in has been applied. */
+export const withDropIn = (files: SshdConfigLinesByPath, dropIn: SshdDropInSettings): SshdConfigLinesByPath =>
+  withDropInFiles(files, toDropInChange(dropIn));
 
 export function getListeningPorts(files: SshdConfigLinesByPath): readonly number[] {
   const options = collectGlobalOptions(files);

@@ -83,30 +83,36 @@ export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
 };
 
 export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
-  buildProbe({ settings, facts, purpose }) {
-    const precedesChange = isPlanRead(purpose) || purpose === "act";
+  buildProbe({ settings, facts, purpose, isRemoval }) {
+    const precedesChange = isPlanRead(purpose) || (purpose === "act" && !isRemoval);
     if (!precedesChange || knownSettings(settings, ["settings", "match"]) === null) return undefined;
     const checkScript = buildConfigCheckScript(
       renderConfig(settings)?.join("\n") ?? "",
       script`sshd -T -f /dev/stdin`,
     );
+    const planQueries = [
+      buildAccountsScript([], []),
+      connectionScript,
+      script`c3x_section verdict; ${checkScript}`,
+    ];
     return {
       type: "script",
       hidesResponse: true,
       script: buildSectionsScript(
-        buildAccountsScript([], []),
-        connectionScript,
-        script`c3x_section verdict; ${checkScript}`,
+        ...(isPlanRead(purpose) ? planQueries : []),
         script`c3x_section simulation; ${buildSimulationScript(facts.files, settings)}`,
       ),
     };
   },
   parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
-    const configError = parseConfigErrors(sections.get("verdict") ?? "");
+    const simulation = parseSimulation(sections.lines("simulation"), facts.files, facts.dropInPath);
+    const verdict = sections.get("verdict");
+    if (verdict === undefined) return { ...facts, simulation };
+    const configError = parseConfigErrors(verdict);
     return {
       ...facts,
-      simulation: parseSimulation(sections.lines("simulation"), facts.files, facts.dropInPath),
+      simulation,
       plan: { database: parseAccounts(sections), connection: parseConnection(sections), configError },
     };
   },

@@ -25,6 +25,7 @@ import {
   unconfirmedChangeLock,
   warningAt,
 } from "../../framework/index.ts";
+import { dropInBatch } from "./batch.ts";
 import { claimDropIn, claimKeywords } from "./claims.ts";
 import {
   collectGlobalOptions,
@@ -37,6 +38,7 @@ import {
   renderConfig,
   type SshdConfigLinesByPath,
   type SshdDropInSettings,
+  toDropInChange,
   withDropIn,
 } from "./config.ts";
 import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
@@ -111,6 +113,7 @@ export const sshdKind = defineStep({
     weakens: ({ prior }) => describeLostSshdSettings(Object.entries(prior.settings ?? {})),
   },
   import: nameImport,
+  execution: { batch: dropInBatch },
 });
 
 /** Returns the operation that writes the sshd drop-in file, or deletes the file if there are no settings. */
@@ -126,7 +129,7 @@ function applyDropIn(desired: SshdDropInSettings, facts: SshdFacts): readonly Op
     : !files.has(file);
   if (isUpToDate) return [];
   const problem = (after.has(file) ? checkServer(facts) : undefined) ?? checkTakesEffect(file, facts, after);
-  return [problem ? asRefusal(problem) : buildUnconfirmedChange(file, files, after)];
+  return [problem ? asRefusal(problem) : buildUnconfirmedChange(files, toDropInChange(desired))];
 }
 
 const readEffectiveConfig = ({ files, trace }: SshdFacts, dropIn: SshdDropInSettings) =>

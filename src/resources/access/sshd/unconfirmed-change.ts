@@ -14,7 +14,14 @@ import {
   script,
   type UnconfirmedChangeOperation,
 } from "../../framework/index.ts";
-import { getListeningPorts, includeLine, mainFile, type SshdConfigLinesByPath } from "./config.ts";
+import {
+  type DropInChanges,
+  getListeningPorts,
+  includeLine,
+  mainFile,
+  type SshdConfigLinesByPath,
+  withDropInFiles,
+} from "./config.ts";
 import changeLibrary from "./unconfirmed-change.sh";
 
 const functions = lines([
@@ -32,28 +39,37 @@ const write = (file: string, content: readonly string[] | undefined): Script =>
     ? script`rm -f ${file}`
     : script`mkdir -p /etc/ssh/sshd_config.d && c3x_replace ${file} printf '%s\n' ${content}`;
 
+/** An operation that changes the sshd configuration, and the drop-in files that it changes. */
+export interface DropInOperation extends UnconfirmedChangeOperation {
+  readonly dropIns: DropInChanges;
+}
+
 /**
- * Returns the operation that changes the sshd configuration from `before` to `after`, with automatic rollback.
+ * Returns the operation that changes drop-in files, with automatic rollback. The only possible change to the main file is a
+ * new `Include` line.
  *
- * @param file the drop-in file that changes. The only possible change to the main file is a new `Include` line.
+ * @param before the current configuration
  */
 export function buildUnconfirmedChange(
-  file: string,
   before: SshdConfigLinesByPath,
-  after: SshdConfigLinesByPath,
-): UnconfirmedChangeOperation {
+  dropIns: DropInChanges,
+): DropInOperation {
+  const after = withDropInFiles(before, dropIns);
   const ifAddingInclude = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
-  const hasComment = before.get(file)?.some((line) => line.includes("#"));
+  const files = [...dropIns.keys()];
+  const existing = files.filter((file) => before.has(file));
+  const hasComment = existing.some((file) => before.get(file)!.some((line) => line.includes("#")));
   const newPorts = getListeningPorts(after).filter((port) => !getListeningPorts(before).includes(port));
   return {
     do: "trial",
+    dropIns,
     purpose: "change the sshd settings",
     ports: getListeningPorts(after),
     change: lines([
       functions,
       ...(hasComment ? [foreignContentMarker] : []),
-      keepCopyAt(file),
-      script`${write(file, after.get(file))} || exit`,
+      ...existing.map((file) => keepCopyAt(file)),
+      ...files.map((file) => script`${write(file, after.get(file))} || exit`),
       ...ifAddingInclude(
         script`printf '%s\n' ${includeLine} | c3x_replace ${mainFile} cat - ${mainFile} || exit`,
       ),
@@ -65,8 +81,10 @@ export function buildUnconfirmedChange(
       ...ifAddingInclude(
         script`read -r first <${mainFile}; [ "$first" != ${includeLine} ] || c3x_replace ${mainFile} sed 1d ${mainFile}`,
       ),
-      script`${write(file, before.get(file))} || exit`,
-      script`c3x_restart`,
+      // A file that cannot be restored must not keep the others from being restored.
+      script`c3x_failed=0`,
+      ...files.map((file) => script`${write(file, before.get(file))} || c3x_failed=1`),
+      script`[ "$c3x_failed" = 0 ] && c3x_restart`,
     ]),
   };
 }

@@ -96,9 +96,10 @@ printf '%s is the source of %s. Remove the entry, or the next boot will fail unl
  * Reloads systemd, which would otherwise keep using the mount units generated from the old fstab. See
  * systemd-fstab-generator(8).
  */
-const regenerateUnits = slowScript(
+export const regenerateUnits = slowScript(
   "reload the systemd configuration after changing /etc/fstab",
   script`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
+  { isContained: true },
 );
 
 /** An active mount from the kernel's mount table. */

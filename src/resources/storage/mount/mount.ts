@@ -37,6 +37,7 @@ import {
 } from "../../framework/index.ts";
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
+import { mountBatch } from "./batch.ts";
 import { findBootError, findEntryError } from "./boot-check.ts";
 import { claimMountEntry, claimMountUnit, getPlannedMountState } from "./claims.ts";
 import { type MountFacts, mountFacts } from "./facts.ts";
@@ -127,6 +128,7 @@ export const mountKind = defineStorageStep(
     apply: applyMount,
     delete: removeMount,
     import: pathImport,
+    execution: { batch: mountBatch },
   },
   {
     setting: "source",

@@ -94,7 +94,7 @@ export function plannedEntry({ desired, facts, isIgnored }: DesiredAndCurrentMou
  * changed option.
  */
 export function needsFreshMount(
-  { options }: Desired<MountSettings>,
+  { options }: Pick<Desired<MountSettings>, "options">,
   { live, entries: [old] }: MountFacts,
 ): boolean {
   if (live === undefined || old === undefined) return false;
@@ -120,12 +120,24 @@ export function applyMount(request: DesiredAndCurrentMount): readonly Operation[
   if (!desired.live) return isStored ? [] : [createMountPoint(entry), ...writeEntry(facts, entry)];
   const isExternalMount = isExternallyMounted(request, entry);
   const isVerified = isStored && findBootError(entry, facts) === undefined;
-  return [
+  const changes = [
     ...(isVerified ? [] : checkPatterns(entry)),
     ...(isExternalMount ? [] : liveOperations(request, entry)),
     ...(isVerified || isExternalMount ? [] : bootTest(request, entry)),
-    ...(isStored ? [] : writeEntry(facts, entry)),
   ];
+  return [...markContained(changes, facts), ...(isStored ? [] : writeEntry(facts, entry))];
+}
+
+/**
+ * Lets scripts use the host's persistent shell if the kernel mounts the file system without a helper program. A helper may
+ * leave a daemon behind.
+ */
+function markContained(operations: readonly Operation[], facts: MountFacts): readonly Operation[] {
+  const { type, types, hasMountHelper, foreign, entries } = facts;
+  const isBuiltIn = (type === "none" || types.includes(type)) && !type.startsWith("fuse") && !hasMountHelper;
+  const involvesOtherType = foreign.length > 0 || entries.some((entry) => entry.type !== type);
+  if (!isBuiltIn || involvesOtherType) return operations;
+  return operations.map((one) => (one.do === "script" ? { ...one, isContained: true } : one));
 }
 
 const createMountPoint = ({ path }: FstabEntry): Operation =>
@@ -259,10 +271,8 @@ export function removeMount({
   // it alone.
   const isOnTop = facts.source === prior.source && facts.live !== undefined && facts.foreign.length === 0;
   const unmounts = isOnTop && mustUnmount;
-  return [
-    ...(unmounts ? [unmount({ path: normalizeSlashes(prior.path), options: prior.options })] : []),
-    ...writeEntry(facts, undefined),
-  ];
+  const changes = unmounts ? [unmount({ path: normalizeSlashes(prior.path), options: prior.options })] : [];
+  return [...markContained(changes, facts), ...writeEntry(facts, undefined)];
 }
 
 /** Returns the key of a mounted file system, as opposed to its entry in fstab. */

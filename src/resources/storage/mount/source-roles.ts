@@ -51,6 +51,12 @@ function listPrivilegedImage(entry: MountSource): readonly string[] {
   return isImage && !["nosuid", "nodev"].every((flag) => getFlag(options, flag)) ? [source] : [];
 }
 
+/** Checks whether the source of a mount names a path on the host other than a device. */
+export function namesLocalPaths({ source, type, options }: MountSource): boolean {
+  const entry = withPlainSource({ source: resolveMountSource(source, type), type, options });
+  return hasLocalSource(entry) || listFuseSources(entry).length > 0 || listFusePrograms(entry).length > 0;
+}
+
 const defineRole = (role: PathRole["role"], list: (entry: MountSource) => readonly string[]): PathRole => ({
   role,
   select: (source: string, { type, options = null }) =>
