@@ -120,7 +120,8 @@ export function createFactReader(
   ): Promise<ReadResult<F>> {
     const { type, settings = noSettings } = kind;
     const { query: facts, followUp } = kind.read;
-    const subject = facts.subject(withDefaults({ settings }, object));
+    const isRemoval = look === "remove" || look === "plan_removal";
+    const subject = facts.subject(withDefaults({ settings }, object), isRemoval);
     const acts = look === "act" || look === "remove";
     const store = facts.reusesRefresh ? refreshes : undefined;
     // Every read discards an earlier refresh, so that only the read which directly follows it can use it.
@@ -135,7 +136,7 @@ export function createFactReader(
         ...toObjectRequest({ settings }, object),
         facts: named.facts,
         purpose: acts ? "act" : look,
-        isRemoval: look === "remove" || look === "plan_removal",
+        isRemoval,
       });
       return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named, stopping);
     };

@@ -72,8 +72,12 @@ export interface NarrowedRead<F, S> {
  * @template O the settings that the key is derived from, usually `Planned<…>`
  */
 export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
-  /** Returns the lookup key for an object, such as its path or name. */
-  readonly subject: (settings: O) => S;
+  /**
+   * Returns the lookup key for an object, such as its path or name.
+   *
+   * @param isRemoval whether the read is for the plan or the apply of the step's removal
+   */
+  readonly subject: (settings: O, isRemoval?: boolean) => S;
   /**
    * Builds one script that reads all requested objects, such as a list of paths. The script may be empty. For
    * performance, it must not start a separate process for each object.

@@ -15,6 +15,7 @@ import {
   script,
   type TextLine,
 } from "../../framework/index.ts";
+import { keyPatternFunctions } from "../shared/openssh/key-patterns.ts";
 import {
   buildSshFileQuery,
   createLocator,
@@ -25,7 +26,6 @@ import {
   splitHomeLocation,
   sshFileFunctions,
 } from "../shared/openssh/ssh-file.ts";
-import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import otherKeyFilesLibrary from "./other-key-files.sh";
 import type { AuthorizedKeyStepValues } from "./schema.ts";
 import { parseUnsafePaths, type UnsafeKeyPath } from "./strict-modes.ts";
@@ -85,7 +85,7 @@ export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLoc
           user ? script`c3x_print_other_key_files ${user}` : script`c3x_print_key_owner ${location}`,
         ]);
       }),
-      lines([sshFileFunctions, raw(sshdSettingsLibrary), raw(otherKeyFilesLibrary)]),
+      lines([sshFileFunctions, keyPatternFunctions, raw(otherKeyFilesLibrary)]),
     ),
   parse: (stdout, locations) =>
     parseRecords(stdout, locations.length).map((record, i) => {

@@ -1,9 +1,6 @@
 # Reads the authorized keys files that sshd uses for a user. Needs c3x_section, print-text-file.sh, home-file.sh and
-# sshd-settings.sh.
-#
-# The paths come from "sshd -T". If that fails, for example without root, the defaults from sshd_config(5) are used.
-# sshd is given a dummy client address (RFC 5737) so that Match Address blocks do not apply. Globs in the paths are
-# expanded, as in OpenSSH 10.
+# key-patterns.sh. If sshd reports no paths, the defaults from sshd_config(5) are used. Globs in the paths are expanded, as in
+# OpenSSH 10.
 
 # c3x_print_key_owner PATH [UID]
 # Prints the section "owner" with all names of the account that c3x_find_key_owner finds for PATH, unless it has this UID.
@@ -14,19 +11,6 @@ c3x_print_key_owner() (
   c3x_section owner
   { grep "^[^:]*:[^:]*:$c3x_key_owner:" /etc/passwd || getent passwd "$c3x_key_owner" || echo "$c3x_key_owner"; } | cut -d: -f1
 )
-
-# c3x_read_key_patterns USER
-# Sets $c3x_patterns to the value of AuthorizedKeysFile for USER, and $c3x_lax to "y" if StrictModes is off. sshd runs again for
-# the next user only if its debug output lists a Match block for users or groups, or lacks the lines that would show one.
-c3x_read_key_patterns() {
-  [ -z "${c3x_same_for_all-}" ] || return 0
-  c3x_settings=$(sshd -T -ddd -C "user=$1,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22" 2>&1 </dev/null |
-    c3x_lower_keywords | sed -n -e 's/^authorizedkeysfile \(.*\)/<\1>/p' -e 's/^strictmodes no$/%lax/p' -e 's/^debug3: .* setting .*/%listed/p' \
-      -e 's/^debug3: checking syntax for .*[Uu][Ss][Ee][Rr].*/%match/p' -e 's/^debug3: checking syntax for .*[Gg][Rr][Oo][Uu][Pp].*/%match/p')
-  case $c3x_settings in *%match*) ;; '' | *%listed*) c3x_same_for_all=y ;; esac
-  case $c3x_settings in *%lax*) c3x_lax=y ;; *) c3x_lax= ;; esac
-  case $c3x_settings in *'<'*) c3x_patterns=${c3x_settings#*<} c3x_patterns=${c3x_patterns%>*} ;; *) c3x_patterns= ;; esac
-}
 
 # c3x_print_other_key_files USER
 # Prints the additional key files that sshd reads for USER, such as authorized_keys2. For each file, the output section
@@ -60,19 +44,7 @@ c3x_print_key_files() {
   set -- ${c3x_patterns:-.ssh/authorized_keys .ssh/authorized_keys2}
   set +f
   for c3x_pattern do
-    case $c3x_pattern in none) continue ;; /* | %h*) ;; *) c3x_pattern=%h/$c3x_pattern ;; esac
-    c3x_expanded="" c3x_scope=shared
-    while [ "${c3x_pattern#*[%]}" != "$c3x_pattern" ]; do
-      c3x_expanded=$c3x_expanded${c3x_pattern%%[%]*} c3x_pattern=${c3x_pattern#*[%]}
-      case $c3x_pattern in
-        h*) c3x_expanded=$c3x_expanded${c3x_home%/} c3x_scope=user ;;
-        u*) c3x_expanded=$c3x_expanded$c3x_key_user c3x_scope=user ;;
-        U*) c3x_expanded=$c3x_expanded${c3x_entry%%:*} c3x_scope=user ;;
-        *) c3x_expanded=$c3x_expanded% ;;
-      esac
-      c3x_pattern=${c3x_pattern#?}
-    done
-    c3x_expanded=$c3x_expanded$c3x_pattern
+    c3x_expand_key_pattern "$c3x_pattern" "$c3x_key_user" "${c3x_entry%%:*}" "$c3x_home" || continue
     # shellcheck disable=SC2086 # The glob must be expanded.
     case $c3x_patterns in *[*?[]*) IFS=; set -- $c3x_expanded; unset IFS ;; *) set -- "$c3x_expanded" ;; esac
     for c3x_keys do

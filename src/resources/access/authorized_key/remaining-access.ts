@@ -15,9 +15,9 @@ import {
   raw,
   warningAt,
 } from "../../framework/index.ts";
+import { keyPatternFunctions } from "../shared/openssh/key-patterns.ts";
 import { getKeyFingerprint } from "../shared/openssh/public-key.ts";
 import { sshFileFunctions } from "../shared/openssh/ssh-file.ts";
-import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { editKeys, parseDeclaredKeys, parseKeyEntries, revokeKeys } from "./edit.ts";
 import { parseKeyFiles, type UserAuthorizedKeysFiles } from "./facts.ts";
@@ -56,7 +56,7 @@ const query: FactQuery<KeyIndex, null, object> = {
       ? raw("")
       : buildRecordsScript(
           [raw("c3x_print_all_key_files")],
-          lines([sshFileFunctions, raw(sshdSettingsLibrary), raw(otherKeyFilesLibrary)]),
+          lines([sshFileFunctions, keyPatternFunctions, raw(otherKeyFilesLibrary)]),
         ),
   parse: (stdout, _subjects, earlier) => [
     { state: "present", facts: (earlier?.[0] as KeyIndex | undefined) ?? parseIndex(stdout) },

@@ -86,14 +86,29 @@ export interface GroupFacts {
   readonly references?: AccountReferences;
 }
 
-const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
+/** `needsAccess` is true for a removal that keeps the group and revokes its memberships. */
+type GroupQueryKey = readonly [name: string, needsAccess: boolean];
+
+const groupFacts: FactQuery<GroupFacts, GroupQueryKey, Planned<GroupSettings>> = {
   // On old systems, /etc/passwd and /etc/group may contain password hashes.
   hidesResponse: true,
-  subject: ({ name }) => name,
-  buildScript: (names) => tidy(buildSectionsScript(buildAccountsScript([], names))),
-  parse(stdout, names) {
-    const database = parseAccounts(parseSections(stdout));
-    return names.map((name) => ({ state: "present", facts: { database, group: database.groups.get(name) } }));
+  subject: ({ name, on_remove, members }, isRemoval = false) => [
+    name,
+    isRemoval && on_remove !== "delete" && members !== null,
+  ],
+  buildScript(subjects) {
+    const names = subjects.map(([name]) => name);
+    const accessQuery = subjects.some(([, needsAccess]) => needsAccess) ? [groupAccessQuery] : [];
+    return tidy(buildSectionsScript(buildAccountsScript([], names), ...accessQuery));
+  },
+  parse(stdout, subjects) {
+    const sections = parseSections(stdout);
+    const database = parseAccounts(sections);
+    const access = parseGroupAccess(sections);
+    return subjects.map(([name, needsAccess]) => {
+      const group = database.groups.get(name);
+      return { state: "present", facts: { database, group, ...(needsAccess && group && { access }) } };
+    });
   },
 };
 
@@ -102,16 +117,10 @@ const groupFollowUp: FollowUpHooks<GroupSettings, GroupFacts> = {
     if (facts.group === undefined || purpose === "refresh" || purpose === "verify") return undefined;
     const isDeleted = isRemoval ? settings.on_remove === "delete" : isDesiredAbsent(settings);
     // The plan checks a deletion with the settings of an absent group.
-    if (isDeleted ? purpose === "plan_removal" : !isRemoval || settings.members === null) return undefined;
-    const query = isDeleted ? buildReferencesQuery({ group: settings.name }) : groupAccessQuery;
-    return { type: "script", script: buildSectionsScript(query) };
+    if (!isDeleted || purpose === "plan_removal") return undefined;
+    return { type: "script", script: buildSectionsScript(buildReferencesQuery({ group: settings.name })) };
   },
-  parse({ response, facts }) {
-    const sections = parseSections(response.stdout);
-    return sections.has("login")
-      ? { ...facts, access: parseGroupAccess(sections) }
-      : { ...facts, references: parseReferences(sections) };
-  },
+  parse: ({ response, facts }) => ({ ...facts, references: parseReferences(parseSections(response.stdout)) }),
 };
 
 export const groupKind = defineStep({

@@ -15,6 +15,7 @@ import {
   isDesiredAbsent,
   isPlanRead,
   knownStrings,
+  lines,
   type Planned,
   parseAccounts,
   parseSections,
@@ -33,6 +34,7 @@ import {
   buildReferencesQuery,
   parseReferences,
 } from "../shared/accounts/references.ts";
+import { keyPatternFunctions } from "../shared/openssh/key-patterns.ts";
 import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import credentialsLibrary from "./credentials.sh";
 import { isBlockedByProcesses } from "./differences.ts";
@@ -104,6 +106,8 @@ export type UserQueryKey = {
   readonly groups: readonly string[];
   readonly shell: string | null;
   readonly needsHome: boolean;
+  /** Whether the read is for a removal that keeps the account. */
+  readonly needsAccess: boolean;
   /**
    * How much of the user's /etc/shadow entry the step needs: nothing, the lock status and dates, or the password hash
    * as well.
@@ -120,11 +124,12 @@ function getShadowDetail(settings: Planned<UserSettings>): UserQueryKey["shadow"
 
 export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>> = {
   hidesResponse: true,
-  subject: (settings) => ({
+  subject: (settings, isRemoval = false) => ({
     name: settings.name,
     groups: knownStrings([settings.group, ...knownStrings(settings.groups)]),
     shell: definiteValue(settings.shell) ?? null,
     needsHome: settings.create_home === true,
+    needsAccess: isRemoval && settings.on_remove !== "delete",
     shadow: getShadowDetail(settings),
   }),
   buildScript(subjects) {
@@ -132,6 +137,7 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
     const withHash = names(subjects.filter(({ shadow }) => shadow === "hash"));
     const shells = [...new Set(subjects.flatMap(({ shell }) => shell ?? []))];
     const withHome = names(subjects.filter(({ needsHome }) => needsHome));
+    const withAccess = names(subjects.filter(({ needsAccess }) => needsAccess));
     return tidy(
       buildSectionsScript(
         buildAccountsScript(
@@ -142,6 +148,7 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
         script`c3x_shadow ${` ${names(subjects).join(" ")} `} ${` ${withHash.join(" ")} `}`,
         script`for shell in ${shells}; do [ -x "$shell" ] || { c3x_section lacking "$shell"; c3x_show_as shell /etc/shells; }; done`,
         ...(withHome.length === 0 ? [] : [buildMissingHomesQuery(withHome)]),
+        ...(withAccess.length === 0 ? [] : [buildAccessQuery(withAccess)]),
       ),
     );
   },
@@ -151,7 +158,8 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
     const shadows = new Map(sections.lines("shadow").map(parseShadow));
     const [lacking, shells] = [sections.lines("lacking"), sections.lines("shell")];
     const homeless = new Set(sections.lines("homeless"));
-    return subjects.map(({ name, shell, shadow }) => {
+    const access = parseGroupAccess(sections);
+    return subjects.map(({ name, shell, shadow, needsAccess }) => {
       if (shadow !== "nothing" && sections.has("unreadable"))
         return {
           state: "unreadable",
@@ -171,6 +179,7 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
           lacksShell,
           shells,
           lacksHome: homeless.has(name),
+          ...(needsAccess && user && { access, credentials: parseCredentials(sections, name) }),
         },
       };
     });
@@ -248,37 +257,34 @@ function buildUserReferencesQuery({ name, uid }: User, database: AccountDatabase
 const pamQuery = script`${raw(sshdSettingsLibrary)}
 case $(c3x_print_sshd_settings) in '' | *'usepam yes'*) ;; *) c3x_section no-pam ;; esac`;
 
-/** Returns a script that reads the facts for the removal of a step that keeps its account. No hash leaves the host. */
-const buildAccessQuery = ({ name, uid, home }: User): Script =>
-  buildSectionsScript(
-    script`c3x_subject=${`${name}:${uid}`}
-${groupAccessQuery}`,
+/** Returns a script that reads the facts for the removal of steps that keep their accounts. No hash leaves the host. */
+const buildAccessQuery = (names: readonly string[]): Script =>
+  lines([
+    groupAccessQuery,
+    keyPatternFunctions,
     raw(credentialsLibrary),
-    script`c3x_print_credentials ${name} ${home}`,
-  );
+    script`c3x_print_credentials ${names}`,
+  ]);
 
-function parseAccess(sections: Sections): Pick<UserFacts, "access" | "credentials"> {
-  const expiry = sections.get("expiry") ?? "";
+function parseCredentials(sections: Sections, name: string): NonNullable<UserFacts["credentials"]> {
+  const expiry = sections.get(`expiry ${name}`) ?? "";
+  const keyCounts = sections
+    .all(`keys ${name}`)
+    .map((text) => [text.slice(text.indexOf(" ") + 1), Number.parseInt(text, 10)]);
   return {
-    access: parseGroupAccess(sections),
-    credentials: {
-      hasPassword: sections.has("password"),
-      keyCounts: Object.fromEntries(
-        sections.all("keys").map((text) => [text.slice(text.indexOf(" ") + 1), Number.parseInt(text, 10)]),
-      ),
-      isLocked: sections.has("locked"),
-      expiry: /^\d+$/.test(expiry) ? Number(expiry) : null,
-    },
+    hasPassword: sections.has(`password ${name}`),
+    keyCounts: Object.fromEntries(keyCounts),
+    isLocked: sections.has(`locked ${name}`),
+    expiry: /^\d+$/.test(expiry) ? Number(expiry) : null,
   };
 }
 
-/** Queries what a removal revokes, what blocks or refers to a changed account, or whether sshd uses PAM if the plan locks the password. */
+/** Queries what blocks or refers to a changed account, or whether sshd uses PAM if the plan locks the password. */
 export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe({ facts, settings, purpose, isRemoval = false }) {
     const { user, database, shadow } = facts;
     if (user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
-    if (isRemoval && settings.on_remove !== "delete")
-      return { type: "script", script: buildAccessQuery(user) };
+    if (isRemoval && settings.on_remove !== "delete") return undefined;
     // The plan checks a deletion with the settings of an absent user.
     if (purpose === "plan_removal") return undefined;
     const isDeleted = isRemoval || isDesiredAbsent(settings);
@@ -294,7 +300,6 @@ export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   },
   parse({ response, facts }) {
     const sections = parseSections(response.stdout);
-    if (sections.has("login")) return { ...facts, ...parseAccess(sections) };
     const homeStatus = (["missing", "foreign"] as const).find((word) => sections.has(word));
     const process = sections.get("process")?.replace(/\p{Cc}/gu, "?");
     return {

@@ -8,7 +8,7 @@
 # getent(1) is used so that directory services such as LDAP are covered. The local file and id(1) are fallbacks in case
 # getent is missing or spells the name differently.
 c3x_check_names() {
-  d=$1
+  d=$1 l=
   shift
   f=$(getent "$d" "$@" 2>/dev/null; cat "/etc/$d" 2>/dev/null)
   for n do
@@ -19,7 +19,7 @@ $n:"*) echo y ;;
       *)
         if [ -n "${n##*[!0-9]*}" ]; then printf '%s\n' "$f" | c3x_print_id_name "$n"
         elif [ "$d" = passwd ] && id -u "$n" >/dev/null 2>&1; then echo y
-        else echo "n $(cut -d: -f1 "/etc/$d" 2>/dev/null | tr '\n' ' ')"; fi ;;
+        else echo "n ${l:=$(cut -d: -f1 "/etc/$d" 2>/dev/null | tr '\n' ' ')}"; fi ;;
     esac
   done
 }

@@ -78,8 +78,12 @@ const addGroup = (name: string, gid: number | Script): Script =>
   lines([addEntry("gshadow", name, "!::"), addEntry("group", name, script`x:${gid}:`)]);
 
 /** Returns a script that sets `$c3x_uid`, `$c3x_gid` and `$c3x_has_kept` for a new user or, without `user`, a new group. */
-export const chooseIds = (isSystem: boolean, user?: NewUser): Script => script`${raw(chooseIdsLibrary)}
+const chooseIds = (isSystem: boolean, user?: NewUser): Script => script`${raw(chooseIdsLibrary)}
 c3x_choose_ids ${isSystem ? "SYS_" : ""} ${user?.homePath ?? ""} ${user?.uid ?? ""}`;
+
+/** Like {@link chooseIds}, but leaves the choice to shadow-utils unless a deleted account has left its home behind. */
+export const chooseIdsIfKept = (isSystem: boolean, user?: NewUser): Script =>
+  script`${chooseIds(isSystem, user)} if-kept`;
 
 /** Returns a script that lets {@link chooseIds} find the home directory of a user that is deleted. */
 export const recordKeptHome = ({ uid, home }: User): Script => script`${raw(chooseIdsLibrary)}

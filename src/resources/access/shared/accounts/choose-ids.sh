@@ -10,13 +10,14 @@ c3x_record_home() {
   mkdir -p "$c3x_kept_homes" && ln -sfn -- "$2" "$c3x_kept_homes/$1"
 }
 
-# c3x_choose_ids PREFIX HOME UID
+# c3x_choose_ids PREFIX HOME UID [if-kept]
 # Sets $c3x_uid and $c3x_gid to free IDs in the range of login.defs(5), where PREFIX is "SYS_" for a system account. HOME and UID
-# are empty for a group, and UID is empty unless it is configured. $c3x_has_kept is empty if the host's own choice is safe.
+# are empty for a group, and UID is empty unless it is configured. $c3x_has_kept is empty if the host's own choice is safe,
+# and with "if-kept" no IDs are chosen in that case.
 # An account whose own home was kept gets its previous IDs, unless they also own another directory in /home.
 c3x_choose_ids() {
   c3x_ids=$(printf '%s\0' /home/* /var/lib/* "$c3x_kept_homes"/* "${2%/*}"/* | xargs -0 stat -Lc '%u %g %n' 2>/dev/null |
-    own=$([ -L "$2" ] || printf %s "$2") awk -v range="$1$([ -n "$2" ] && echo U || echo G)ID_" -v uid="$3" '
+    own=$([ -L "$2" ] || printf %s "$2") awk -v range="$1$([ -n "$2" ] && echo U || echo G)ID_" -v uid="$3" -v when="${4-}" '
       function inRange(id) { return id != "" && id + 0 >= min && id + 0 <= max }
       function isKnown(database, id) { return !system("getent " database " " id " >/dev/null 2>&1") }
       function choose(  i, id) {
@@ -45,6 +46,7 @@ c3x_choose_ids() {
         else if ($3 ~ /^\/home\//) { homeOwners[$1]; homeGroups[$2] }
       }
       END {
+        if (when == "if-kept" && !hasKept) exit
         if (uid == "") uid = inRange(ownUid) && !(ownUid in uids || ownUid in homeOwners || isKnown("passwd", ownUid)) ? ownUid : choose()
         if (uid == ownUid && inRange(ownGid) && !(ownGid in gids || ownGid in homeGroups || isKnown("group", ownGid))) gid = ownGid
         else gid = uid in gids || uid in groups ? choose() : uid
@@ -53,5 +55,5 @@ c3x_choose_ids() {
   # shellcheck disable=SC2086 # The value is a list of words.
   set -- $c3x_ids
   # shellcheck disable=SC2034 # The caller reads the variables.
-  c3x_uid=$1 c3x_gid=$2 c3x_has_kept=${3-}
+  c3x_uid=${1-} c3x_gid=${2-} c3x_has_kept=${3-}
 }

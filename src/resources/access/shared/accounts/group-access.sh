@@ -1,9 +1,7 @@
 # Prints the names that sudo, doas and sshd admit, and the login user. Needs c3x_section and sshd-settings.sh.
 # The sections "sudo" and "nopasswd" list the users and %groups of the rules that allow every command. Aliases are not resolved.
-# The section "ssh" is slow and matters only for the login user, so it stays empty if $c3x_subject (NAME:UID) is another user.
 [ -w /etc/group ] || [ "$(id -u)" = 0 ] || c3x_section unprivileged
-c3x_who=${c3x_login:-$(id -u)}
-c3x_section login "$c3x_who"
+c3x_section login "${c3x_login:-$(id -u)}"
 for c3x_tag in sudo nopasswd; do
   c3x_section "$c3x_tag"
   cat /etc/sudoers /etc/sudoers.d/* /etc/doas.conf /etc/doas.d/*.conf 2>/dev/null | awk -v tag="$c3x_tag" '
@@ -12,4 +10,4 @@ for c3x_tag in sudo nopasswd; do
     !/^[ \t]*(#|Defaults|[A-Za-z]+_Alias)/ && /=(.*[ \t:)])?ALL[ \t]*$/ { gsub(/[ \t]*,[ \t]*/, ","); gsub(/"/, ""); gsub(/,/, "\n", $1); print $1 }'
 done
 c3x_section ssh
-case :${c3x_subject-$c3x_who}: in *:"$c3x_who":*) c3x_print_sshd_settings | sed -n 's/^allowgroups /%/p' ;; esac
+c3x_print_sshd_settings | sed -n 's/^allowgroups /%/p'

@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import { lines, printMountsFunction, raw, type Script, script } from "../../../framework/index.ts";
 import {
-  chooseIds,
+  chooseIdsIfKept,
   createHome,
   lastChangeDay,
   ownsHome,
@@ -107,7 +107,7 @@ fi`;
 export const shadowUtils: AccountScriptBuilder = {
   prologue: script``,
   homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
-  addUser: (user) => lines([chooseIds(user.isSystem, user), addUser(user)]),
+  addUser: (user) => lines([chooseIdsIfKept(user.isSystem, user), addUser(user)]),
   changeUser({ name, home }, fields, movesHome) {
     const changesOwner = fields.uid !== undefined || fields.gid !== undefined;
     const usermod = script`usermod ${[...toUserOptions(fields), ...flag("-m", movesHome)]} -- ${name}`;
@@ -143,7 +143,7 @@ fi`;
   setMember: (group, user, isMember) => script`gpasswd ${isMember ? "-a" : "-d"} ${user} ${group} >/dev/null`,
   addGroup: (name, gid, isSystem) =>
     gid === undefined
-      ? script`${chooseIds(isSystem)}
+      ? script`${chooseIdsIfKept(isSystem)}
 groupadd \${c3x_has_kept:+-g "$c3x_gid"} ${[...flag("-r", isSystem), "--", name]}`
       : script`groupadd ${[...flag("-r", isSystem), ...option("-g", gid), "--", name]}`,
   changeGroupId: ({ name }, gid) => script`groupmod -g ${gid} -- ${name}`,
