@@ -197,6 +197,44 @@ install /dev/stdin /usr/local/sbin/groupdel`);
     await must("rm /usr/local/sbin/groupdel; ! grep '^g[0-9]' /etc/group");
   });
 
+  /** Returns the number of times that a program runs on the host during `work`. */
+  async function countRuns(program: string, work: () => Promise<unknown>): Promise<number> {
+    const standIn = `/usr/local/sbin/${program}`;
+    await must(`: >/run/runs; real=$(PATH=/usr/sbin:/usr/bin command -v ${program})
+printf '#!/bin/sh\\necho >>/run/runs\\nexec %s "$@"\\n' "$real" | install /dev/stdin ${standIn}`);
+    await work();
+    return Number(await must(`rm ${standIn}; wc -l </run/runs`));
+  }
+
+  test("the removal of many accounts runs sshd as often as that of a few, and disables those with a key", async () => {
+    const users = (count: number) => loop("user", numbers(count), 'name = "leaver${each.key}"');
+    await apply(users(12));
+    await must("cd /home/leaver1; mkdir .ssh; cp ~deploy/.ssh/authorized_keys .ssh/authorized_keys2");
+    const few = await countRuns("sshd", () => apply(users(10)));
+    expect(few).toBeGreaterThan(0);
+    expect(await countRuns("sshd", () => apply(users(0)))).toBe(few);
+    expect(await must("grep '^leaver[0-9]*:!' /etc/shadow | cut -d: -f1")).toBe("leaver1\n");
+  });
+
+  test("lines that are removed together are removed with one write", async () => {
+    await must("echo kept >/srv/lines");
+    const edits = (count: number) =>
+      loop("line", numbers(count), 'path = "/srv/lines"\nline = "n${each.key}"');
+    await apply(edits(6));
+    expect(await countRuns("mv", () => apply(edits(0)))).toBe(1);
+    expect(await must("cat /srv/lines")).toBe("kept\n");
+  });
+
+  test("the plan of a loop of guarded files warns only about the file that can block the login", async () => {
+    const settings =
+      'path = "/etc/security/limits.d/${each.key}.conf"\ncontent = "deploy hard nofile ${each.key}\\n"';
+    configure(loop("file", '["1000", "2", "3000"]', settings));
+    const { output } = await conn3x(directory, "plan", "-json");
+    const warnings = output.split("\n").filter((line) => /"severity":"warning"/.test(line));
+    expect(warnings, output).toEqual([expect.stringMatching(/a resource limit of deploy/)]);
+    expect(warnings[0]).not.toMatch(/[13]000/);
+  });
+
   test("edits of one file share their round trips, are restored together and are removed together", async () => {
     await must("mkdir -p /etc/lab-web; echo old >/etc/lab-web/config; systemctl start lab-web");
     const edits = (count: number, word: string) => `step "edit" {

@@ -2,9 +2,10 @@
  * @module Rehearses a step's operations in a disposable view of the host's files, so that a plan can check their result
  * with the programs that own the files. The host is not changed.
  */
+import { posix } from "node:path";
 import { putScript } from "../../host/shell/put-file-script.ts";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
-import { queryTimeoutSeconds } from "../../host/ssh/index.ts";
+import { queryTimeoutSeconds, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { connectionScript } from "../../resources/framework/accounts/ssh-connection.ts";
 import { isResponseError } from "../../resources/framework/fact-query.ts";
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
@@ -49,13 +50,60 @@ export async function rehearseChange(
     if (step === undefined) return undefined;
     steps.push(step);
   }
+  const key = getViewKey(change, operations);
+  const running = rehearsals.getOrInsertComputed(session, () => new Map());
+  const leader = running.get(key);
+  if (leader === undefined) {
+    const own = runRehearsal(session, change, steps, 2).finally(() => running.delete(key));
+    running.set(key, own);
+    return toInspectedChange(await own, change);
+  }
+  const [shared, own] = await Promise.all([
+    leader.catch(() => undefined),
+    runRehearsal(session, change, steps, 1),
+  ]);
+  if (own === undefined) return undefined;
+  const inspections = shared ? [shared[0]!, own[0]!] : await runRehearsal(session, change, steps, 2);
+  return toInspectedChange(inspections, change);
+}
+
+/** The inspections of one rehearsal in order, or undefined if it has failed. */
+type Inspections = readonly Sections[] | undefined;
+
+/**
+ * The rehearsals in progress that inspect the unchanged host, by {@link getViewKey}. Concurrent ones, such as those of a loop,
+ * share that inspection, which is half of their work.
+ */
+const rehearsals = new WeakMap<ReadOnlySession, Map<string, Promise<Inspections>>>();
+
+/** Returns equal strings for rehearsals that inspect the same objects in the same file systems. A file is not a mount point. */
+function getViewKey({ guards, paths, declared }: GuardedChange, operations: readonly Operation[]): string {
+  const files = operations.flatMap((one) => {
+    if (one.do === "put") return one.path;
+    return one.do === "script" ? (one.deletesFile ?? []) : [];
+  });
+  const locations = [...paths, ...declared].map((path) =>
+    files.includes(path) ? posix.dirname(path) : path,
+  );
+  return JSON.stringify([guards.map(({ subject }) => subject), locations]);
+}
+
+const toInspectedChange = (inspections: Inspections, { login }: GuardedChange): InspectedChange | undefined =>
+  inspections && { before: inspections[0]!, after: inspections[1]!, login };
+
+/** @param count 2 to inspect the objects before and after the change, or 1 to inspect them only after it */
+async function runRehearsal(
+  session: ReadOnlySession,
+  change: GuardedChange,
+  steps: readonly Script[],
+  count: 1 | 2,
+): Promise<Inspections> {
   const { stdout } = await session.query(
-    buildRehearsal(change, steps),
+    buildRehearsal(change, steps, count === 2),
     logOptions(true, "rehearse a change to guarded files"),
   );
   try {
-    const [before, after] = parseRehearsal(stdout);
-    return { before, after, login: change.login };
+    return parseRehearsal(stdout, count);
   } catch (error) {
     if (isResponseError(error)) return undefined;
     throw error;
@@ -82,7 +130,11 @@ async function buildWrite(
 const asInput = ({ text }: Script): Script => script`printf '%s\n' ${`{\n${text}\n} </dev/null`}`;
 
 /** Scripts reach their shells on standard input, because they can contain secrets and all users can see arguments. */
-function buildRehearsal({ guards, paths, declared, login }: GuardedChange, steps: readonly Script[]): Script {
+function buildRehearsal(
+  { guards, paths, declared, login }: GuardedChange,
+  steps: readonly Script[],
+  inspectsBefore: boolean,
+): Script {
   const inside = (body: Script) => script`${asInput(body)} | c3x_run_inside`;
   const inspect = (isOutside: boolean) =>
     buildInspection(
@@ -99,8 +151,8 @@ c3x_create_sandbox /etc /usr /var "$c3x_home" ${[...paths, ...declared]} >/dev/n
 c3x_inspect() {
 ${inspect(true)}
 ${inside(inspect(false))}
-}
-c3x_inspect`,
+}`,
+    ...(inspectsBefore ? [raw("c3x_inspect")] : []),
     ...steps.map((step) => script`${inside(step)} >/dev/null || exit`),
     raw("c3x_inspect"),
   ]);
@@ -111,15 +163,15 @@ ${connectionScript}
 ${asInput(body)} | SSH_CONNECTION=$connection timeout -s KILL ${timeoutSeconds} unshare -m sh 2>/dev/null | cat`;
 }
 
-/** Parses the four responses of a rehearsal: from outside and inside the view, before and after the change. */
-function parseRehearsal(stdout: Buffer): readonly [before: Sections, after: Sections] {
+/** Parses the inspections of a rehearsal. Each has one response from outside the view and one from inside. */
+function parseRehearsal(stdout: Buffer, count: number): readonly Sections[] {
   let rest = stdout;
   const next = () => {
     const taken = takeRecords(rest, 1);
     rest = taken.rest;
     return taken.records[0]!;
   };
-  return [mergeSections(next(), next()), mergeSections(next(), next())];
+  return Array.from({ length: count }, () => mergeSections(next(), next()));
 }
 
 function mergeSections(first: Sections, second: Sections): Sections {

@@ -15,11 +15,19 @@ c3x_read_account() {
   c3x_uid=${3-} c3x_gid=${4-} c3x_home=${6-} c3x_shell=${7-}
 }
 
+# c3x_probe_login
+# Sets $c3x_can_switch to "y" if c3x_as_login can use the login user's privileges. Call c3x_read_account first.
+c3x_probe_login() {
+  c3x_can_switch=y
+  c3x_as_login true 2>/dev/null || c3x_can_switch=
+}
+
 # c3x_as_login COMMAND...
 # Runs COMMAND with the login user's privileges, or with the current ones if that is not possible. COMMAND cannot gain
 # privileges, because a rehearsal contains sudo rules that the user has not been granted yet.
 c3x_as_login() {
-  if setpriv --no-new-privs --reuid "$c3x_uid" --regid "$c3x_gid" --init-groups true 2>/dev/null; then
+  [ -n "${c3x_can_switch+set}" ] || c3x_probe_login
+  if [ -n "$c3x_can_switch" ]; then
     setpriv --no-new-privs --reuid "$c3x_uid" --regid "$c3x_gid" --init-groups "$@"
   else "$@"; fi
 }
@@ -62,7 +70,11 @@ c3x_list_key_files() {
 c3x_print_settings() {
   c3x_section "$1"
   shift
-  for c3x_file do [ ! -f "$c3x_file" ] || grep -Ev '^[[:space:]]*(#|$)' "$c3x_file" 2>/dev/null; done
+  for c3x_file do
+    shift
+    [ ! -f "$c3x_file" ] || set -- "$@" "$c3x_file"
+  done
+  [ $# -eq 0 ] || grep -Ehv '^[[:space:]]*(#|$)' "$@" 2>/dev/null
 }
 
 # c3x_print_checksums SECTION FILE...
@@ -70,7 +82,11 @@ c3x_print_settings() {
 c3x_print_checksums() {
   c3x_section "$1"
   shift
-  for c3x_file do [ ! -f "$c3x_file" ] || c3x_as_login cksum "$c3x_file" 2>/dev/null </dev/null; done
+  for c3x_file do
+    shift
+    [ ! -f "$c3x_file" ] || set -- "$@" "$c3x_file"
+  done
+  [ $# -eq 0 ] || c3x_as_login cksum "$@" 2>/dev/null </dev/null
 }
 
 # c3x_list_includes KEYWORD BASE DEPTH FILE...

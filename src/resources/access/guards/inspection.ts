@@ -22,5 +22,7 @@ export const buildInspection = (guards: readonly Guard[], login: RunLogin | unde
     buildGuardDefinitions(login),
     connectionScript,
     raw("c3x_read_account"),
+    // Most guards of the login would otherwise repeat this probe in their subshells.
+    ...(guards.some(({ protects }) => protects === "login") ? [raw("c3x_probe_login")] : []),
     ...guards.map(({ inspect }) => inspect),
   );
