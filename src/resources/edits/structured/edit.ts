@@ -21,19 +21,20 @@ import {
   type EditableDocument,
   nestValue,
 } from "./editable-document.ts";
+import { reuseEdit, reuseRecentDocuments } from "./reuse-results.ts";
 
 /** The settings that locate a value. Only YAML has `document`. */
 type ValueLocation = { readonly key: DocumentKeyPath; readonly document?: number | null };
 
 type Readings = Pick<EditableDocument, "value" | "alternative">;
 
-const documentParsers = new Map<DocumentParser, Map<number, DocumentParser>>();
+const documentParsers = new Map<DocumentParser, Map<number | undefined, DocumentParser>>();
 
-/** Returns a parser for one document of a file. It is reused, because the parse cache compares parsers by identity. */
+/** Returns a parser for one document of a file. It is reused, because the caches compare parsers by identity. */
 function selectDocument(parse: DocumentParser, document: ValueLocation["document"]): DocumentParser {
-  if (typeof document !== "number") return parse;
+  const index = typeof document === "number" ? document : undefined;
   const parsers = documentParsers.getOrInsertComputed(parse, () => new Map());
-  return parsers.getOrInsert(document, (text) => parse(text, document));
+  return parsers.getOrInsertComputed(index, () => reuseRecentDocuments((text) => parse(text, index)));
 }
 
 /** Returns the functions that find, write and remove a value in a file, using the parser for its format. */
@@ -48,11 +49,15 @@ export const createValuePart = (
   },
   set(content, { key, value, document }) {
     const parse = selectDocument(parseFile, document);
-    return applyVerifiedEdit(parse, content, key, (text) => setValue(parse, text, key, value));
+    return reuseEdit(content, { parse, key, value }, () =>
+      applyVerifiedEdit(parse, content, key, (text) => setValue(parse, text, key, value)),
+    );
   },
   unset(content, { key, document }) {
     const parse = selectDocument(parseFile, document);
-    return applyVerifiedEdit(parse, content, key, (text) => removeValue(parse, text, key));
+    return reuseEdit(content, { parse, key }, () =>
+      applyVerifiedEdit(parse, content, key, (text) => removeValue(parse, text, key)),
+    );
   },
   parents: ({ key, document }) =>
     key.slice(0, -1).map((_, i) => {
@@ -68,8 +73,8 @@ export const createValuePart = (
       };
     }),
   isEmpty: (content) =>
-    tryEdit(() => hasOnlyEmptyObjects(getCachedData(parseFile, content).value)) === true &&
-    !/#|\/[/*]/.test(content.toString()),
+    tryEdit(() => hasOnlyEmptyObjects(getCachedData(selectDocument(parseFile, undefined), content).value)) ===
+      true && !/#|\/[/*]/.test(content.toString()),
 });
 
 /**
