@@ -1,5 +1,5 @@
 /** @module Parses and validates the public key lines of `authorized_keys`, `known_hosts` and `.pub` files (sshd(8)). */
-import { fingerprint } from "../../../framework/index.ts";
+import { fingerprint, maxStringKeyLength, memoizeByString } from "../../../framework/index.ts";
 import { normalisePublicKey } from "./canonical-key.ts";
 
 export interface SshPublicKeyLine {
@@ -23,7 +23,13 @@ const fieldPattern = /^\ufeff|(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
  * Parses a line from an `authorized_keys`, `known_hosts` or `.pub` file. Returns undefined if the line is a comment or
  * does not contain a valid public key.
  */
-export function parseKeyLine(wholeLine: string): SshPublicKeyLine | undefined {
+export const parseKeyLine = (line: string): SshPublicKeyLine | undefined =>
+  line.length > maxStringKeyLength ? parseNewLine(line) : parseRepeatedLine(line).entry;
+
+/** Each step of a loop reads all lines of their common file several times. */
+const parseRepeatedLine = memoizeByString(4096, (line) => ({ entry: parseNewLine(line) }));
+
+function parseNewLine(wholeLine: string): SshPublicKeyLine | undefined {
   // sshd ignores everything after the first NUL character in a line.
   const line = wholeLine.split("\0", 1)[0]!;
   if (isBlankOrComment(line)) return undefined;
