@@ -193,10 +193,12 @@ circuit "postgresql" {
     }
   }
 
+  # A server that starts with the stock settings would need a restart.
   step "package" {
     when = local.matches
     package {
-      name = "postgresql-${var.major_version}"
+      name           = "postgresql-${var.major_version}"
+      start_services = local.is_replicated ? null : false
     }
   }
 
@@ -411,6 +413,17 @@ circuit "postgresql" {
       run     = "${local.query} \"SELECT string_agg(name, ' ') FROM pg_settings WHERE pending_restart\" 2>/dev/null || true"
       cwd     = "/"
       warning = "PostgreSQL needs a restart. Restart ${local.unit}, or set restart = true. These settings are not in effect yet:"
+    }
+  }
+
+  # The installation has not started this unit, and "systemctl reload postgresql" fails while it is inactive.
+  step "first_start" {
+    when       = !local.is_replicated
+    depends_on = [handler.reload, handler.restart_if_needed]
+    custom {
+      name   = "first start of postgresql.service"
+      read   = "[ \"$(systemctl show --value -p ActiveEnterTimestampMonotonic postgresql 2>/dev/null)\" != 0 ]"
+      create = "systemctl start postgresql"
     }
   }
 

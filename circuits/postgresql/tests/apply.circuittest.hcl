@@ -42,6 +42,13 @@ run "accepts_password_logins" {
   read "shared_table" {
     command { run = "PGPASSWORD=second psql -At -h 127.0.0.1 shop shop_b -c \"CREATE TABLE orders AS SELECT 1\" -q && PGPASSWORD=first psql -At -h 127.0.0.1 shop shop -c \"TABLE orders\"" }
   }
+  read "starts" {
+    query { run = "grep -c 'starting PostgreSQL' /var/log/postgresql/postgresql-15-main.log; systemctl is-active postgresql" }
+  }
+  assert {
+    condition     = read.starts.stdout == "1\nactive\n"
+    error_message = "The server must start only once, and the unit of all clusters must be active."
+  }
   assert {
     condition     = read.login.stdout == "50|off|1\n"
     error_message = "The role, the setting or the extension is wrong."
