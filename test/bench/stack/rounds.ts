@@ -3,10 +3,12 @@ import { copyFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
+import type { Mirror } from "../../support/lab/mirror.ts";
 import { checkoutDirectory } from "../../support/lab/names.ts";
 import type { Command } from "../measure.ts";
 import { type Cost, measureCost } from "../peers/cost.ts";
 import type { Tool } from "../peers/tool.ts";
+import { readStepTimes } from "./step-times.ts";
 import { findStackProblems, passwords, readServiceInvocations } from "./verify.ts";
 
 /** The hosts of the benchmark, and the working directory that every round replaces. */
@@ -14,23 +16,21 @@ export interface Site {
   readonly lab: Lab;
   readonly hosts: readonly LabHost[];
   readonly directory: string;
+  /** The mirror that replaces the hosts' local repository, if any. */
+  readonly mirror?: Mirror;
 }
 
-/** The costs of one round of a Conn3x build. */
-export interface Conn3xRound {
+/** The costs of one tool's runs in one round. The runs on the finished stack are only measured on request. */
+export interface ToolRound {
   readonly first: Cost;
-  readonly noOp: Cost;
-  readonly plan: Cost;
+  readonly noOp?: Cost;
+  /** Only Conn3x has a plan. */
+  readonly plan?: Cost;
+  /** The duration of each group of Conn3x's steps in the first run, in milliseconds. */
+  readonly stepTimes?: ReadonlyMap<string, number>;
 }
 
-/** The costs of one round of the playbook. */
-export interface PlaybookRound {
-  readonly first: Cost;
-  readonly noOp: Cost;
-  readonly mitogenNoOp: Cost;
-}
-
-const inSources = (name: string): string => join(checkoutDirectory(), "test/bench/stack", name);
+export const inSources = (name: string): string => join(checkoutDirectory(), "test/bench/stack", name);
 
 /** Matches the output of a Conn3x run that has changed nothing. */
 export const noChanges = /^No changes\./m;
@@ -59,45 +59,50 @@ export function configureConn3x(site: Site, dist: string): Readonly<Record<"appl
  * @param dist the build's `dist` directory
  * @throws Error if a run fails, if the stack is incomplete, or if a later run changes something
  */
-export async function measureConn3x(site: Site, dist: string): Promise<Conn3xRound> {
+export async function measureConn3x(site: Site, dist: string, withNoOp: boolean): Promise<ToolRound> {
   await resetSite(site);
   const { apply, plan } = configureConn3x(site, dist);
+  const first = await measureFirstRun(site, apply);
+  const stepTimes = readStepTimes(site.directory, first.elapsed);
+  if (!withNoOp) return { first, stepTimes };
   return {
-    first: await measureFirstRun(site, apply),
+    first,
+    stepTimes,
     noOp: await measureNoOp(site, apply, noChanges),
     plan: await measureNoOp(site, plan, noChanges),
   };
 }
 
 /**
- * Measures the playbook. Mitogen runs only the no-op, because the first apply mostly waits for the package manager.
+ * Measures the playbook with Ansible or Mitogen.
  * @throws Error if a run fails, if the stack is incomplete, or if a later run changes something
  */
-export async function measurePlaybook(site: Site, ansible: Tool, mitogen: Tool): Promise<PlaybookRound> {
+export async function measurePlaybook(site: Site, tool: Tool, withNoOp: boolean): Promise<ToolRound> {
   const { lab, hosts, directory } = site;
-  const configure = (tool: Tool): void => {
-    // The tool's own playbook is replaced, and its inventory and settings are kept.
-    writeFiles(site, { ...tool.files({ ...lab, hosts }, 0), "passwords.json": JSON.stringify(passwords) });
-    cpSync(inSources("playbook"), directory, { recursive: true });
-  };
-  const unchanged = new RegExp(`(?: changed=0 .*){${hosts.length}}`, "s");
   await resetSite(site);
-  configure(ansible);
-  const first = await measureFirstRun(site, ansible.command);
-  const noOp = await measureNoOp(site, ansible.command, unchanged);
-  configure(mitogen);
-  return { first, noOp, mitogenNoOp: await measureNoOp(site, mitogen.command, unchanged) };
+  // The tool's own playbook is replaced, and its inventory and settings are kept.
+  writeFiles(site, { ...tool.files({ ...lab, hosts }, 0), "passwords.json": JSON.stringify(passwords) });
+  cpSync(inSources("playbook"), directory, { recursive: true });
+  const first = await measureFirstRun(site, tool.command);
+  if (!withNoOp) return { first };
+  const unchanged = new RegExp(`(?: changed=0 .*){${hosts.length}}`, "s");
+  return { first, noOp: await measureNoOp(site, tool.command, unchanged) };
 }
 
 /** Empties the directory and resets the hosts. */
-export async function resetSite({ hosts, directory }: Site): Promise<void> {
+export async function resetSite({ hosts, directory, mirror }: Site): Promise<void> {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory);
   await Promise.all(
     hosts.map(async (host) => {
       await host.reset();
-      // Both tools honour this setting. Recommended packages would only add time that neither tool can influence.
+      // All tools honour this setting. Recommended packages would only add time that no tool can influence.
       await host.must("echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean");
+      // Every tool must then fetch the package lists, as on a new machine.
+      if (mirror)
+        await host.must(
+          `${mirror.enable}; rm -rf /var/lib/apt/lists/* /var/lib/apt/periodic/*; touch -d "last week" /var/lib/apt/lists`,
+        );
     }),
   );
 }
