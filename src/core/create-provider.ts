@@ -21,7 +21,7 @@ import {
 } from "../values/secrets/secret-registry.ts";
 import { isNull, nullValue, type Value } from "../values/value.ts";
 import { runFinalChecks } from "./apply/final-checks.ts";
-import { prefetchContent } from "./apply/prefetch-content.ts";
+import { prefetchContent, prefetchInBackground } from "./apply/prefetch-content.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
 import { applyWithRetries } from "./apply/retries.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
@@ -367,6 +367,12 @@ export function createProvider({
     async prefetch(request, followsChanges) {
       const { prepared, finish } = prepareApply(request);
       return finish(await prefetchContent(context, prepared, followsChanges));
+    },
+    prefetchInBackground(groups) {
+      // The script may be logged, so the secrets must be registered first.
+      for (const request of groups.flat()) prepareApply(request);
+      // Each step fetches what is missing, and reports its own errors.
+      return prefetchInBackground(context, groups).catch(() => undefined);
     },
     wouldChangeHost(request) {
       // The queries may log the settings, so the secrets must be registered first.

@@ -40,7 +40,7 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 export { describeForHistory } from "./objects/describe-for-history.ts";
 export { hostChangedError, unplannedObjectError } from "./preflight/host-changed-error.ts";
 export { invalidDurationError, readRetryPolicy } from "./apply/retries.ts";
-export { canPrefetch, listReadPaths } from "./apply/prefetch-content.ts";
+export { canPrefetch, canPrefetchInBackground, listReadPaths } from "./apply/prefetch-content.ts";
 export { failureResponse } from "./apply/apply-response.ts";
 export { describeFreeze, type Freeze } from "../host/shell/freeze-file.ts";
 export { frozenHostWarning } from "./hosts/frozen-host.ts";

@@ -97,7 +97,16 @@ export interface ProviderContext {
   /** The Ansible projects of the current plan or apply. They outlast a step, because a playbook may write into its project. */
   readonly ansibleScans: AnsibleScans;
   /** The directories that hold prefetched content on the hosts, by host and object (rule X14). */
-  readonly prefetches: Map<string, { readonly directory: string; readonly host: Route; readonly id: string }>;
+  readonly prefetches: Map<
+    string,
+    {
+      readonly directory: string;
+      readonly host: Route;
+      readonly id: string;
+      /** The keys of the entries that share the directory. */
+      readonly users: Set<string>;
+    }
+  >;
 }
 
 /**

@@ -593,6 +593,13 @@ export interface Provider {
    */
   prefetch?(request: ApplyRequest, followsChanges: boolean): Promise<ApplyResponse>;
   /**
+   * Starts to fetch the content of later steps of one type on one host (rule X14). It does not wait for the content, and never fails.
+   *
+   * @param groups the steps in order, grouped with their direct neighbours. The first group has the steps that follow no other
+   *   change, which fetch their own content, and may be empty. There is at least one more group.
+   */
+  prefetchInBackground?(groups: readonly (readonly ApplyRequest[])[]): Promise<void>;
+  /**
    * Restores the files of a handler that will not finish in this run, if its service needs that.
    *
    * @param request the planned change of the handler, which may have unknown values

@@ -44,7 +44,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey } from "./apply-lock.ts";
 import { changeObject } from "./change-object.ts";
 import type { DecodedStep } from "./decoded-step.ts";
-import { findPrefetched } from "./prefetch-directory.ts";
+import { findPrefetched, getPrefetchDirectory } from "./prefetch-directory.ts";
 import { repeatOnConflict } from "./repeat-on-conflict.ts";
 import { getPlannedRemovals } from "./resource-hook-inputs.ts";
 import { determineUpdateChanges } from "./update-causes.ts";
@@ -189,7 +189,7 @@ export async function decideOperations(
     leavesPrior: leavesPriorObject(kind, { ...request, kept: listKeptObjects(work) }),
     changing,
     removals,
-    prefetched: kind.execution?.prefetch && (await findPrefetched(work)),
+    prefetched: kind.execution?.prefetch ? await findPrefetched(work) : getPrefetchDirectory(work),
     ownership: stored && getUpdateOwnership(work, { ...request, data, facts: getFacts(found) }),
     isImplicitDirectory: (path) => isImplicitDirectory(work, path),
   });

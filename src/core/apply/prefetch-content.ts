@@ -1,7 +1,8 @@
-/** @module Fetches the content of a new object before the object that it replaces is deleted (rule X14). */
+/** @module Fetches the content of a step before its turn (rule X14). */
 
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toDesired } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
@@ -26,6 +27,29 @@ const advice =
 export function canPrefetch(type: string): boolean {
   const kind = kinds.get(type);
   return kind?.role === "step" && kind.execution?.prefetch !== undefined;
+}
+
+/** Checks whether the steps of a resource type can fetch their content while earlier steps run. */
+export function canPrefetchInBackground(type: string): boolean {
+  const kind = kinds.get(type);
+  return kind?.role === "step" && kind.execution?.prefetchInBackground !== undefined;
+}
+
+/** Implements `Provider.prefetchInBackground`. */
+export async function prefetchInBackground(
+  context: ProviderContext,
+  [leading = [], ...later]: readonly (readonly ApplyRequest[])[],
+): Promise<void> {
+  const kind = context.kinds.get(later[0]![0]!.type) as StepKind;
+  const decode = (requests: readonly ApplyRequest[]) =>
+    requests
+      .filter(({ planned }) => !wasSkipped(getFields(planned)))
+      .map((request) => decodeStep(context, kind, request));
+  const groups = later.map(decode);
+  const job = kind.execution!.prefetchInBackground!(
+    groups.map((steps) => steps.map(({ desired }) => toDesired(kind, desired, false))),
+  );
+  if (job !== undefined) await createPrefetchDirectory([...groups.flat(), ...decode(leading)], job);
 }
 
 /** Returns the known paths that a step reads on its host. An earlier step that writes one of them is prefetched too. */
@@ -64,7 +88,7 @@ async function prefetch(work: DecodedStep, followsChanges: boolean): Promise<voi
   const found = await readBeforeApply(work);
   // The step reports these problems itself, unless an earlier step resolves them.
   if (found.state === "unreadable" || findRefusal(work.pathCheck.paths) !== undefined) return;
-  const directory = await createPrefetchDirectory(work);
+  const directory = await createPrefetchDirectory([work]);
   const request = {
     desired: toDesired(kind, desired, false),
     facts: getFacts(found) ?? kind.read.absent,

@@ -1,9 +1,13 @@
-# Manages the directory that holds the content of a replacement until its step runs. Needs temporary-files.sh.
+# Manages the directory that holds prefetched content until its step runs. Needs temporary-files.sh.
 
 # c3x_remove_prefetched DIRECTORY
 # Removes the directory. Another user may own a subdirectory, and can move directories into it that they could not delete.
 c3x_remove_prefetched() (
   cd -P -- "$1" && [ "$PWD" = "$1" ] && [ -O . ] || exit
+  # The name of the directory must not become free while a job still uses it.
+  : >stopped
+  t=0
+  while [ -e running ] && [ $t -lt 50 ]; do sleep 0.1 || sleep 1; t=$((t + 1)); done
   for t in ./*; do [ ! -d "$t" ] || [ -O "$t" ] || c3x_sweep_tree "$t" "$(stat -c %u "$t")" || exit; done
   cd .. && c3x_sweep_tree "./${1##*/}"
 )
@@ -21,4 +25,16 @@ c3x_create_prefetched() {
     c3x_remove_prefetched "$c3x_directory"
   ) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
   printf %s "$c3x_directory"
+}
+
+# c3x_start_prefetch_job
+# Runs the function c3x_prefetch_job in the background, in the directory that was just created.
+c3x_start_prefetch_job() {
+  : >"$c3x_directory/running" || return 0
+  (
+    cd -- "$c3x_directory" || exit
+    trap '' HUP PIPE
+    (c3x_prefetch_job)
+    rm -f running
+  ) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 }

@@ -1,7 +1,7 @@
 /** @module Manages the directory on a host that holds a step's prefetched content (rule X14). */
 
 import { getRoute } from "../../host/login/index.ts";
-import { lines, raw, script } from "../../host/shell/script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { sweepFunction } from "../../host/shell/temporary-files.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -17,17 +17,28 @@ const getId = ({ request }: HostChange): string => String(getFields(request.plan
 
 const getKey = (work: HostChange): string => `${getRoute(work.session)} ${work.request.type} ${getId(work)}`;
 
-/** Creates the step's directory and returns its path. The host removes it at the latest when the run has ended. */
-export async function createPrefetchDirectory(work: HostChange): Promise<string> {
+/**
+ * Creates a directory for some steps of one host, and returns its path. The host removes it at the latest when the run has ended.
+ * @param job a script to start in the directory, which runs in the background
+ */
+export async function createPrefetchDirectory(steps: readonly HostChange[], job?: Script): Promise<string> {
+  const { context, session } = steps[0]!;
+  const start = job && lines([raw("c3x_prefetch_job() {"), job, raw("}"), raw("c3x_start_prefetch_job")]);
   const create = quickScript(
     "create a temporary directory",
-    lines([functions, raw("c3x_create_prefetched")]),
+    lines([functions, raw("c3x_create_prefetched || exit"), ...(start ? [start] : [])]),
   );
-  const [response] = await performOperations(getHousekeepingWriter(work.session), [create], { done: 0 });
+  const [response] = await performOperations(getHousekeepingWriter(session), [create], { done: 0 });
   const directory = response!.stdout.toString();
-  work.context.prefetches.set(getKey(work), { directory, id: getId(work), host: getRoute(work.session) });
+  const users = new Set(steps.map(getKey));
+  for (const work of steps)
+    context.prefetches.set(getKey(work), { directory, id: getId(work), host: getRoute(session), users });
   return directory;
 }
+
+/** Returns the step's directory, if it has one. It may have disappeared from the host. */
+export const getPrefetchDirectory = (work: HostChange): string | undefined =>
+  work.context.prefetches.size === 0 ? undefined : work.context.prefetches.get(getKey(work))?.directory;
 
 /** Returns the directories of the steps on the same host, by the ID of their object. */
 export const listPrefetchDirectories = ({ context, session }: HostChange): ReadonlyMap<string, string> =>
@@ -39,7 +50,7 @@ export const listPrefetchDirectories = ({ context, session }: HostChange): Reado
 
 /** Returns the path of the step's prefetched content, or undefined if the step has to fetch the content itself. */
 export async function findPrefetched(work: HostChange): Promise<string | undefined> {
-  const directory = work.context.prefetches.get(getKey(work))?.directory;
+  const directory = getPrefetchDirectory(work);
   if (directory === undefined) return undefined;
   // The directory disappears with the connection, and another user could then create one with the same name.
   const { stdout } = await work.session.query(
@@ -48,11 +59,15 @@ export async function findPrefetched(work: HostChange): Promise<string | undefin
   return stdout.length > 0 ? `${directory}/content` : undefined;
 }
 
-/** Removes the step's directory, if it has one. Failures are ignored, because the host removes it later. */
+/** Removes the step's directory, unless other steps still need it. Failures are ignored, because the host removes it later. */
 export async function removePrefetched(work: HostChange): Promise<void> {
-  const directory = work.context.prefetches.get(getKey(work))?.directory;
+  const directory = getPrefetchDirectory(work);
   if (directory === undefined) return;
-  work.context.prefetches.delete(getKey(work));
+  const key = getKey(work);
+  const { users } = work.context.prefetches.get(key)!;
+  work.context.prefetches.delete(key);
+  users.delete(key);
+  if (users.size > 0) return;
   await settle(
     getHousekeepingWriter(work.session).mutate(
       lines([functions, script`c3x_remove_prefetched ${directory}`]),

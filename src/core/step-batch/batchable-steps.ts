@@ -64,8 +64,9 @@ export async function findQueueKey(
   step: GuardedStep,
   object: PlainObject,
   instance: Value,
+  isRemoval = false,
 ): Promise<QueueKey | undefined> {
-  const group = step.kind.execution?.batch?.group(toConfigRequest(step.kind, object));
+  const group = step.kind.execution?.batch?.group({ ...toConfigRequest(step.kind, object), isRemoval });
   const saving = group && getSavingScope(step, object, instance);
   if (saving === undefined) return undefined;
   // All guarded changes of a host wait for one lock. The change itself reports a failed query.

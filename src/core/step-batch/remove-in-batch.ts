@@ -41,7 +41,7 @@ export async function removeInBatch(removal: Removal): Promise<RemovalResult> {
     Boolean(decodePlanned(request.plannedPrivate).shown?.length);
   const mergesOnlyWrites = merge !== undefined && !mergesRemovals;
   const isAlone = hasSuccessors || kind.program !== undefined || mergesOnlyWrites;
-  const key = isAlone ? undefined : await findQueueKey(removal, prior, request.prior);
+  const key = isAlone ? undefined : await findQueueKey(removal, prior, request.prior, true);
   return enqueue(key, removal, () => removeAlone(removal));
 }
 
@@ -82,7 +82,7 @@ async function decideMembers(removals: readonly Removal[]): Promise<readonly (Me
       members.push(undefined);
       continue;
     }
-    const step = toBatchStep(work, prior, read.found);
+    const step = { ...toBatchStep(work, prior, read.found), isRemoval: true };
     const found = predictInBatch(kind, step, changing);
     if (found === undefined) break;
     const operations = await buildRemovalOperations(work, { ...read, found });

@@ -15,6 +15,7 @@ import {
   verifiedResult,
 } from "../apply/converge.ts";
 import type { OutcomeReporter } from "../apply/execute-steps.ts";
+import { getPrefetchDirectory } from "../apply/prefetch-directory.ts";
 import { changeHost } from "../change/change-host.ts";
 import type { ChangeProgress } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
@@ -35,8 +36,11 @@ import { withStepDefaults } from "./predict-in-batch.ts";
 export function mergeOperations(changing: readonly BatchMember[]): readonly Operation[] | undefined {
   if (changing.length === 0) return undefined;
   if (changing[0]!.guarded) return changing.flatMap(({ operations }) => operations);
-  const { kind } = changing[0]!.work;
-  return kind.execution!.batch!.merge?.({ steps: changing.map((member) => withStepDefaults(kind, member)) });
+  const { work, isRemoval } = changing[0]!;
+  return work.kind.execution!.batch!.merge?.({
+    steps: changing.map((member) => withStepDefaults(work.kind, member)),
+    prefetched: isRemoval ? undefined : getPrefetchDirectory(work),
+  });
 }
 
 /**

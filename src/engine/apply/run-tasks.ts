@@ -24,6 +24,7 @@ import { hostBatchKey } from "./create-apply-context.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { completeEarlyUpdate } from "./disabled-instance.ts";
 import type { FreezeExclusion } from "./freeze-gate.ts";
+import { prefetchLaterSteps } from "./prefetch-later-steps.ts";
 import { prefetchReplacements } from "./prefetch-replacements.ts";
 import { runPreflightCheck } from "./preflight.ts";
 import { requestRestore } from "./request-restore.ts";
@@ -140,6 +141,7 @@ export async function blockChangedHosts(
     );
   }
   await prefetchReplacements(context, instances);
+  await prefetchLaterSteps(context, instances);
 }
 
 /** Skips all changes of a frozen host at once, so that no other host is drained for a change that depends on them. */

@@ -44,7 +44,7 @@ export interface BatchHooks<S, F> {
    * Returns the step's batch group, such as `files`. Adjacent steps in the same group are applied together. Returns
    * undefined if the step cannot be batched.
    */
-  readonly group: (request: ValidateRequest<S>) => string | undefined;
+  readonly group: (request: ValidateRequest<S> & { readonly isRemoval?: boolean }) => string | undefined;
   /** Predicts the read result after the earlier steps have run, or returns undefined if the host must be read again. */
   readonly predict: (request: BatchPredictRequest<S, F>) => ReadResult<F> | undefined;
   /**
@@ -53,6 +53,8 @@ export interface BatchHooks<S, F> {
    */
   readonly merge?: (request: {
     readonly steps: readonly PreparedBatchStep<F, Stored<S>>[];
+    /** The directory of {@link ExecutionHooks.prefetchInBackground}, if there is one. */
+    readonly prefetched?: string | undefined;
   }) => readonly Operation[] | undefined;
   /**
    * Whether `merge` also accepts removals, whose `desired` has the stored settings. Otherwise, a kind with that hook
@@ -106,6 +108,15 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
    * If they leave an entry named `content` in the directory, `apply` receives its path. Only the embedded engine calls it.
    */
   readonly prefetch?: (request: PrefetchRequest<S, F | A>) => readonly Operation[];
+  /**
+   * Returns a script that fetches the content of later steps while earlier steps run (rule X14), or undefined if there is none.
+   * Its result is ignored. It runs in a private directory, and must exit soon after a file named `stopped` appears there.
+   * `apply` receives the path of that directory, and must check that it still belongs to the effective user.
+   *
+   * @param groups the steps of one host in order, grouped with their direct neighbours
+   * @internal
+   */
+  readonly prefetchInBackground?: (groups: readonly (readonly Desired<S>[])[]) => Script | undefined;
   /**
    * Returns the operations that verify the content that earlier steps have prefetched for the paths that a replacement reads.
    * Unlike {@link prefetch}, it is also called if settings are unknown. Those are null.

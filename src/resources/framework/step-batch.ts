@@ -17,6 +17,8 @@ export interface BatchStep<F = unknown, O = PlainObject> {
   readonly key: string;
   readonly desired: O;
   readonly found: ReadResult<F>;
+  /** Whether the object is being removed. `desired` then has the stored settings. */
+  readonly isRemoval?: boolean;
 }
 
 /** A step in a batch, together with the operations that will apply it on the host. */

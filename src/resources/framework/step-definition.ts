@@ -116,7 +116,7 @@ export interface ApplyRequest<S, F>
   readonly removals: PlannedRemovals | undefined;
   /** Which parts of the prior object Conn3x created, and which ones other steps still need. */
   readonly ownership: Ownership;
-  /** The path on the host of the content that {@link ExecutionHooks.prefetch} has left for this apply, if any. */
+  /** The path on the host of the content that a prefetch hook of {@link ExecutionHooks} has left for this apply, if any. */
   readonly prefetched?: string | undefined;
   /**
    * Checks whether Conn3x created a directory only as the parent of another step's path. It is undefined during a plan.

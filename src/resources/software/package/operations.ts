@@ -11,9 +11,11 @@ import type {
   Stored,
 } from "../../framework/index.ts";
 import { availablePackages, dependingOn, lines, raw } from "../../framework/index.ts";
+import { apt } from "./apt/apt.ts";
 import type { PackageFacts } from "./facts.ts";
 import { upgradeToLatest } from "./latest.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
+import { takeDownloads } from "./prefetch.ts";
 import {
   describeExternalHolds,
   findExternalHolds,
@@ -21,7 +23,7 @@ import {
   listPackagesToMarkManual,
 } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { LockWaitOptions, PackageChange } from "./shared/package-manager.ts";
+import type { PackageChange } from "./shared/package-manager.ts";
 import { getListsAge, getLockOptions, packageOperation } from "./shared/package-operation.ts";
 import { buildTransactionScript, withPackageManager } from "./shared/transaction.ts";
 import { listAllowedRemovals } from "./side-effects.ts";
@@ -49,12 +51,14 @@ export function refuseUnreadableHost({
  * Returns the operations that install or remove the packages, mark them as manually installed, and set their holds.
  *
  * @param prior the prior state, in which `hold` is null unless it was configured
+ * @param prefetched the directory on the host into which packages are being downloaded, if any
  */
 export function changePackages(
   desired: Desired<PackageSettings>,
   facts: PackageFacts,
   prior: Stored<PackageSettings> | undefined,
   removals: PlannedRemovals = noRemovals,
+  prefetched?: string,
 ): readonly Operation[] {
   const { manager } = facts;
   const lockOptions = getLockOptions(desired);
@@ -78,7 +82,7 @@ export function changePackages(
       ? [tool(`release the hold on ${release.join(", ")}`, manager.unhold(release))]
       : []),
     ...(upgrade ??
-      (pending === undefined ? [] : [runTransaction(desired, facts, pending, removals, lockOptions)])),
+      (pending === undefined ? [] : [runTransaction(desired, facts, pending, removals, prefetched)])),
     ...(keep.length > 0
       ? [tool(`mark ${keep.join(", ")} as manually installed`, manager.markManual(keep))]
       : []),
@@ -107,17 +111,19 @@ function runTransaction(
   { manager }: PackageFacts,
   change: PackageChange,
   removals: PlannedRemovals,
-  lockOptions: LockWaitOptions,
+  prefetched: string | undefined,
 ): Operation {
-  const names = change.packages.map(({ name }) => name).join(", ");
-  const script = buildTransactionScript(
+  const names = change.packages.map(({ name }) => name);
+  const transaction = buildTransactionScript(
     manager,
     change,
     { removable: listAllowedRemovals(desired, removals), listsAge: getListsAge(desired) },
-    lockOptions,
+    getLockOptions(desired),
   );
+  const usesDownloads = prefetched !== undefined && manager === apt && change.verb === "install";
+  const script = usesDownloads ? lines([takeDownloads(prefetched, names), transaction]) : transaction;
   return {
-    ...packageOperation(`${change.verb === "install" ? "install" : "remove"} ${names}`, script),
+    ...packageOperation(`${change.verb === "install" ? "install" : "remove"} ${names.join(", ")}`, script),
     ...(change.verb === "install" ? { warns: "Package manager reported warnings" } : {}),
   };
 }

@@ -51,6 +51,9 @@ c3x_try_without_starts() {
 # c3x_apt ARGUMENT...
 # Runs apt-get non-interactively, keeping locally modified configuration files, and stores the output in $c3x_out.
 c3x_apt() {
+  # Other downloads may continue once this one has finished. See prefetch.sh.
+  # shellcheck disable=SC2016,SC2154 # The hook expands the variable, which the step exports.
+  [ -z "$c3x_downloads" ] || set -- -o 'DPkg::Pre-Invoke::=rm -f -- "$c3x_downloads/paused" || :' "$@"
   c3x_try_without_starts c3x_run_apt apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
 }
 

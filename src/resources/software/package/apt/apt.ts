@@ -81,7 +81,7 @@ c3x_read_only apt-get -s -q -y${ignoreHolds} --allow-downgrades install -- ${pre
   grep -q 'have unmet dependencies'`,
 };
 
-const formatPreferences = ({ recommends, release }: InstallPreferences = {}): Script =>
+export const formatPreferences = ({ recommends, release }: InstallPreferences = {}): Script =>
   script`${raw(recommends === undefined ? "" : ` -o APT::Install-Recommends=${recommends}`)}${release === undefined ? raw("") : script` -t ${release}`}`;
 
 function buildTransaction({
