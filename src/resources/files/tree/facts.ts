@@ -29,6 +29,7 @@ import {
   type ResolvedDirectory,
   ResponseError,
   raw,
+  registerFragment,
   reportSlowRead,
   type SafetyForecast,
   type Script,
@@ -123,7 +124,8 @@ export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>
 const getKnownGroups = (facts: unknown): TreeFacts["groups"] =>
   (facts as TreeFacts | undefined)?.groups ?? new Map();
 
-const treeFunctions = raw(treeLibrary);
+/** It is not registered as a library, because other scripts define their own `c3x_refuse`. */
+const treeFunctions = registerFragment(raw(treeLibrary));
 
 const getLayout = memoize((manifest: ReadonlyMap<string, TreeEntry>): TreeLayout => {
   const [paths, directories, links]: [string[], string[], [string, string][]] = [[], ["."], []];
