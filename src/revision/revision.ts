@@ -7,7 +7,7 @@
  * one, or with the old one if the update has left the object as it was (C5). The handlers that list the revision in their
  * `triggers` follow it: see `handlers/decide-handler-run.ts`.
  */
-import { randomBytes } from "node:crypto";
+import { randomInt } from "node:crypto";
 import { getFields, setPath } from "../values/nested-values.ts";
 import { at } from "../values/path.ts";
 import { stringType } from "../values/type.ts";
@@ -40,8 +40,14 @@ export function assignRevision(object: Value, { kept, onboarding }: AppliedChang
   return setPath(object, at("revision"), stringValue(isOnboarded ? toOnboardedRevision(revision) : revision));
 }
 
+/** `randomInt` draws from a buffer, whereas each call of `randomBytes` starts a job in OpenSSL. */
+const generateEightDigits = (): string =>
+  randomInt(2 ** 32)
+    .toString(16)
+    .padStart(8, "0");
+
 /** Returns 16 random hexadecimal digits. */
-export const generateRevision = (): string => randomBytes(8).toString("hex");
+export const generateRevision = (): string => generateEightDigits() + generateEightDigits();
 
 /** Checks whether a string has the form of a revision (rule C1). */
 export const isRevision = (text: string): boolean => /^[\da-f]{16}$/.test(text);

@@ -8,8 +8,9 @@
  */
 import { deleteChangeRecords, writeChangeRecord, writeRecords } from "../../host/shell/change-records.ts";
 import { lines, type Script } from "../../host/shell/script.ts";
+import { memoize } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
-import { attributeEntries, isObservable } from "../../values/schema/schema.ts";
+import { attributeEntries, type BlockSchema, isObservable } from "../../values/schema/schema.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { deleteOnceSaved, type StepScope } from "../ownership/step-scope.ts";
@@ -37,15 +38,19 @@ const listAllKeys = (stored: Value, known: KnownChangeRecords | undefined): read
   ...new Set([...listRecordKeys(stored, known), ...(known?.names.map((name) => name.split(".")[0]!) ?? [])]),
 ];
 
-/** Hashes the configured settings that affect the host, and the guards of a command. Secret settings are omitted. */
+/** Returns the names of the settings that affect the host, and the guards of a command. Secret settings are omitted. */
+const listHashedSettings = memoize((schema: BlockSchema): readonly string[] =>
+  attributeEntries(schema).flatMap(([name, { hostEffect, writeOnly, sensitive }]) => {
+    if (writeOnly || sensitive) return [];
+    return hostEffect !== false || !isObservable(schema) ? name : [];
+  }),
+);
+
+/** Hashes the configured values of {@link listHashedSettings}. */
 function hashSettings({ kind, request }: RecordedStep): string {
   const config = getFields(request.config)!;
-  const settings = attributeEntries(kind.schema)
-    .filter(
-      ([, { hostEffect, writeOnly, sensitive }]) =>
-        (hostEffect !== false || !isObservable(kind.schema)) && !writeOnly && !sensitive,
-    )
-    .map(([name]) => [name, config.get(name)!] as const)
+  const settings = listHashedSettings(kind.schema)
+    .map((name) => [name, config.get(name)!] as const)
     .filter(([, value]) => !isNull(value));
   const digest = valueKey(objectValue({ [kind.type]: objectValue(new Map(settings)) }));
   return Buffer.from(digest, "base64").toString("hex", 0, 8);

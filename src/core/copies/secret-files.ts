@@ -64,13 +64,14 @@ const hasSecretFlag = (object: Value): boolean =>
 /** Checks whether a step edits the secret file of another step, or builds its own file from it. */
 function sharesSecretFile(scope: StepScope, { prior, planned }: StepRequest): boolean {
   const { context, kind, session } = scope;
-  if (!writesOwnPath(kind)) return false;
+  const { secretFiles } = getHostRecord(scope);
+  if (secretFiles.size === 0 || !writesOwnPath(kind)) return false;
   const resolve = (path: string) => removeExtraSlashes(context.names.resolve(getRoute(session), path));
   const paths = [prior, planned]
     .flatMap((object) => [...listWrittenFiles(kind.schema, object), ...listSourcePaths(kind, object)])
     .map(resolve);
-  return getHostRecord(scope)
-    .secretFiles.values()
+  return secretFiles
+    .values()
     .map(resolve)
     .some((file) => paths.some((path) => getNameBelow(path, file) !== undefined));
 }
