@@ -8,6 +8,8 @@ import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { fetchSite, maxEditRoundTrips, renderSite } from "../bench/edit-workload.ts";
 import { createFleet } from "../bench/peers/comparison.ts";
+import { conn3x as benchmarkTool } from "../bench/peers/conn3x.ts";
+import { reset, verify } from "../bench/peers/workload.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { delayingRelay } from "../support/lab/relay.ts";
 import { commonKinds, renderSteps } from "./common-kinds.ts";
@@ -126,9 +128,9 @@ systemctl restart ssh`),
     ]);
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
     // The host copies the adopted file (rule P9), which takes about 18 processes and 10 kB.
-    // Keeping the old version for the handler (rule C24) takes four round trips and 30 kB.
+    // Keeping the old version for the handler (rule C24) takes three round trips and 30 kB.
     const programs = await expectAtMost(
-      { roundTrips: 12, processes: 150, kilobytes: 130 },
+      { roundTrips: 11, processes: 150, kilobytes: 130 },
       "apply",
       "-auto-approve",
     );
@@ -141,13 +143,27 @@ systemctl restart ssh`),
     expect(runs("systemctl")).toBeLessThanOrEqual(6);
   });
 
+  test("a first apply of the benchmark's 20 steps stays within its budget", once, async () => {
+    const [host] = lab.hosts;
+    await reset(host);
+    // With this latency, the plan is always too old to serve as the preflight check (rule P5).
+    const relay = await delayingRelay(host, 400);
+    onTestFinished(() => relay.close());
+    const files = benchmarkTool("").files(createFleet(lab.lab, [{ ...host, ...relay }]), 1);
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+    await run("apply", "-auto-approve", "-log=log");
+    expect(await verify(host, 1)).toBe(true);
+    // Two of them record the new version of the notifying file and delete the old one (rule C24).
+    expect(countRoundTrips(join(directory, "log"))).toBeLessThanOrEqual(11);
+  });
+
   test("a first apply of a tree with 10 directories stays within its budget", once, async () => {
     for (const n of upTo(10)) {
       mkdirSync(join(directory, `site/${n}`), { recursive: true });
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
     configure(renderSteps({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
-    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 96 }, "apply", "-auto-approve");
+    await expectAtMost({ roundTrips: 6, processes: 70, kilobytes: 95 }, "apply", "-auto-approve");
   });
 
   test("a tree of 600 files is created and replaced without a process for each file", once, async () => {

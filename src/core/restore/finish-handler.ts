@@ -12,6 +12,7 @@ import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { unwrapSettled } from "../concurrency.ts";
 import { lockoutError } from "../guards/login-failure.ts";
 import { getMarkerName, getRestoreName, getStoreName, listStores } from "../objects/restorable-step.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
@@ -109,6 +110,7 @@ export async function finishHandler(
   const hasFiles = mayHaveFiles && !hasNothingToRestore(context, handler);
   if (hasFiles || hasMigrationRecord(context, handler))
     await discard(context, handler, note, findSuccessor(context, handler));
+  if (handler.startRecord) unwrapSettled(await handler.startRecord);
   handler.progress.outcome = "finished";
 }
 

@@ -9,6 +9,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
+import { settle } from "../concurrency.ts";
 import { isMigration } from "../migrations/migration-scope.ts";
 import type { HandlerParts } from "../network/load-with-rollback.ts";
 import { listStores } from "../objects/restorable-step.ts";
@@ -123,7 +124,12 @@ export async function createHandlerRestore(
       const [first, ...rest] = run;
       // Without `work`, the text of a script identifies it in later runs.
       const isJoined = mark !== undefined && first?.do === "script" && first.work !== undefined;
-      if (mark && !isJoined) await sendStoreRequest(session, "record the start of the handler", mark);
+      if (mark && !isJoined) {
+        const recording = sendStoreRequest(session, "record the start of the handler", mark);
+        // Without an action, nothing depends on the response. The host still writes the record before any later request.
+        if (handler && first === undefined) handler.startRecord = settle(recording);
+        else await recording;
+      }
       if (handler) handler.progress.outcome = "started";
       if (!isJoined) return run;
       const joined = script`(

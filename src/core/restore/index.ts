@@ -30,8 +30,10 @@ export {
 export { removeReturnedEdits } from "./returned-edits.ts";
 export { describeReturnedFiles } from "./returned-files.ts";
 export {
+  prepareSave,
   recordLeftVersions,
   recordNewVersions,
+  type SaveSender,
   saveForLaterEdits,
   saveOldVersions,
 } from "./save-old-versions.ts";

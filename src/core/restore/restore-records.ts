@@ -34,6 +34,8 @@ export interface RestoringHandler {
   loadsNetwork?: true;
   /** Stops holding up the timer that restores those files. */
   stopHolding?: () => undefined;
+  /** The request that records the start of a handler that has no action to run. */
+  startRecord?: Promise<PromiseSettledResult<unknown>>;
   /** The channels that the last step has opened for the handler, and the host's change counter at that time. */
   prepared?: { readonly channels: HandlerChannels; readonly changeCount: number } | undefined;
 }

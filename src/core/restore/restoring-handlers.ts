@@ -3,7 +3,7 @@ import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { listMarkers, printReturned, type Stores } from "../../host/shell/restore/restore-store.ts";
 import type { Script } from "../../host/shell/script.ts";
-import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import type { ReadOnlySession, RequestPipeline } from "../../host/ssh/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { ActionKind, Kind } from "../../resources/framework/kind.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
@@ -25,7 +25,7 @@ import {
   isOfSameCircuit,
   listRestoringHandlers,
 } from "../objects/restorable-step.ts";
-import { performOperations } from "../operations/perform-operations.ts";
+import { queueOperations } from "../operations/perform-operations.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
@@ -241,9 +241,10 @@ export async function sendStoreRequest(
   session: ReadOnlySession,
   purpose: string,
   body: Script,
+  pipeline?: RequestPipeline,
 ): Promise<string> {
-  const [response] = await performOperations(getHousekeepingWriter(session), [quickScript(purpose, body)], {
-    done: 0,
-  });
+  const job = { operations: [quickScript(purpose, body)], progress: { done: 0 } };
+  const [responses] = queueOperations(getHousekeepingWriter(session), [job], pipeline);
+  const [response] = await responses!;
   return response!.stdout.toString("utf8");
 }

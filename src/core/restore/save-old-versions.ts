@@ -8,6 +8,7 @@ import {
   saveReturnedEdits,
 } from "../../host/shell/restore/restore-store.ts";
 import { lines, script } from "../../host/shell/script.ts";
+import { PipelineAbortedError, type RequestPipeline } from "../../host/ssh/index.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
@@ -76,10 +77,19 @@ const getInstance = ({ action, request }: HostChange): Value =>
  * @throws InstanceFailure if a file cannot be saved
  */
 export async function saveOldVersions(writes: readonly PendingWrite[]): Promise<void> {
+  const send = await prepareSave(writes);
+  await send?.();
+}
+
+/** Sends the request that saves some files. In a pipeline, it queues the request at once, and a failure skips the later ones. */
+export type SaveSender = (pipeline?: RequestPipeline) => Promise<void>;
+
+/** Like {@link saveOldVersions}, but leaves the request to the caller. Returns undefined if there is nothing to save. */
+export async function prepareSave(writes: readonly PendingWrite[]): Promise<SaveSender | undefined> {
   const savings = (await Promise.all(writes.map(prepareSaving))).flat();
-  if (savings.length === 0) return;
+  if (savings.length === 0) return undefined;
   const { work } = writes[0]!;
-  await save(work, listStores(getInstance(work)), savings);
+  return prepareRequest(work, listStores(getInstance(work)), savings);
 }
 
 /** Returns the files that a step saves, and records those of its changes that cannot be restored. */
@@ -159,27 +169,29 @@ async function saveOverwrittenEdits(
     recordSaving(context, handler);
 }
 
-async function save(
+async function prepareRequest(
   step: HostChange,
   names: readonly string[],
   savings: readonly SavingStep[],
-): Promise<void> {
+): Promise<SaveSender | undefined> {
   const { context, session, action, progress } = step;
   // A removal can follow its handler, as it does in a destroy. Nothing would delete its old versions then.
   const handlers = names
     .map((store) => context.restores.getHandler(session, store))
     .filter((one) => action === "apply" || one.progress.outcome !== "finished");
-  if (handlers.length === 0) return;
+  if (handlers.length === 0) return undefined;
   if (action === "apply")
     await deleteReturnedFiles(
       context,
       handlers.flatMap((one) => listGroup(context, one)),
       progress.note,
     );
-  for (const handler of handlers) {
-    recordSaving(context, handler);
-    for (const saving of savings) handler.progress.savedSteps.add(saving.step);
-  }
+  const recordAttempt = (): void => {
+    for (const handler of handlers) {
+      recordSaving(context, handler);
+      for (const saving of savings) handler.progress.savedSteps.add(saving.step);
+    }
+  };
   const stores = handlers.map(({ store }) => store);
   // The declared path may be a link to the saved one.
   const services = findServicesOfObject(
@@ -193,11 +205,17 @@ async function save(
           (one) => script`(${holdNetworkFiles(context, one, services)}
 ) || exit`,
         );
-  await sendStoreRequest(
-    session,
-    "save the old version for its handler",
-    lines([saveFiles({ stores }, savings), ...holds]),
-  ).catch(addStorageAdvice);
+  const body = lines([saveFiles({ stores }, savings), ...holds]);
+  return async (pipeline) => {
+    // The failure of an earlier step can skip a request in a pipeline. The handler then has nothing to restore.
+    if (pipeline === undefined) recordAttempt();
+    const sent = await settle(
+      sendStoreRequest(session, "save the old version for its handler", body, pipeline),
+    );
+    if (sent.status === "rejected" && sent.reason instanceof PipelineAbortedError) return;
+    if (pipeline !== undefined) recordAttempt();
+    if (sent.status === "rejected") addStorageAdvice(sent.reason);
+  };
 }
 
 function addStorageAdvice(error: unknown): never {
@@ -230,7 +248,7 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
     const isEnded = ended.includes(edit);
     if (!isEnded && (await areInPlace({ ...context, facts }, session, [edit], "act"))) continue;
     const paths = [context.names.resolve(getRoute(session), edit.path)].filter(isRestorablePath);
-    await save(isEnded ? { ...step, action: "remove" } : step, listStores(instance), [
+    const send = await prepareRequest(isEnded ? { ...step, action: "remove" } : step, listStores(instance), [
       {
         step: getMarkerName(kind.type, object.id),
         from: "none",
@@ -238,6 +256,7 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
         paths,
       },
     ]);
+    await send?.();
   }
 }
 

@@ -4,8 +4,13 @@ import { getFacts, type ReadResult } from "../../resources/framework/fact-query.
 import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { listSecrets } from "../../resources/framework/secrets/step-secrets.ts";
-import type { BatchStep, PreparedBatchStep } from "../../resources/framework/step-batch.ts";
+import {
+  type BatchStep,
+  type PreparedBatchStep,
+  resolveLockKey,
+} from "../../resources/framework/step-batch.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWithin } from "../../values/host-path.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
@@ -43,8 +48,8 @@ export interface BatchMember<Work = GuardedStep & HostChange> extends PreparedBa
 export type BatchedStep = BatchMember<StartedStep>;
 
 /**
- * Returns the value that the members of a batch must share if they save their files for a handler, or undefined if the
- * step cannot be batched. All members save before the first one writes. That resets the marker of a restored change even
+ * Returns a value that is equal for the steps that can save their files with one request, or undefined if the step cannot
+ * be batched. They all save before the first one writes. That resets the marker of a restored change even
  * if the batch fails before its step, so such a step shares a batch only for a common file.
  */
 function getSavingScope(step: GuardedStep, object: PlainObject, instance: Value): string | undefined {
@@ -58,6 +63,15 @@ function getSavingScope(step: GuardedStep, object: PlainObject, instance: Value)
   const file = mayBeRestored || isTransaction ? lockKey(step, object) : "";
   return `${file} ${listStores(instance)}`;
 }
+
+/**
+ * Checks whether a step can share a batch with steps of another saving scope. Only a pipeline saves in the order of its
+ * steps. The markers of an earlier run can require deletions, which would precede the whole batch.
+ */
+const canMixScopes = ({ context: { machines }, session, kind }: GuardedStep): boolean =>
+  kind.execution!.batch!.merge === undefined &&
+  machines.isIdentified(session) &&
+  machines.getRestoreMarkers(session).length === 0;
 
 /** Returns the key of the queue in which a change waits for its batch, or undefined if it cannot be batched. */
 export async function findQueueKey(
@@ -87,6 +101,8 @@ export function selectCandidates(
 ): readonly DecodedStep[] {
   const steps: DecodedStep[] = [];
   let batchScope: string | undefined;
+  let isMixed = false;
+  let allCanMix = true;
   for (const request of requests) {
     const work = toCandidate(context, request);
     if (work === undefined) break;
@@ -94,7 +110,10 @@ export function selectCandidates(
     if (work.session !== first.session) break;
     const scope = getSavingScope(work, work.desired, work.request.planned);
     batchScope ??= scope;
-    if (scope === undefined || scope !== batchScope) break;
+    if (scope === undefined) break;
+    isMixed ||= scope !== batchScope;
+    allCanMix &&= canMixScopes(work);
+    if (isMixed && !allCanMix) break;
     steps.push(work);
   }
   return steps;
@@ -142,6 +161,9 @@ export async function decideMembers(candidates: readonly DecodedStep[]): Promise
   ]);
   const members: BatchedStep[] = [];
   const changing: BatchedStep[] = [];
+  const scopes = new Map(
+    steps.map((work) => [work, getSavingScope(work, work.desired, work.request.planned)]),
+  );
   for (const [i, work] of steps.entries()) {
     // Only a step that is applied alone recovers from the unconfirmed change of a killed run.
     const { begun } = work.plannedData;
@@ -150,10 +172,27 @@ export async function decideMembers(candidates: readonly DecodedStep[]): Promise
     // If determining the operations fails, the step is applied alone later and reports the error then.
     const member = await decideMember(work, changing).catch(() => undefined);
     if (member === undefined) break;
+    const ofOtherScopes = changing.filter((other) => scopes.get(other.work) !== scopes.get(work));
+    if (ofOtherScopes.some((other) => mustFollowRecord(member, other))) break;
     members.push(member);
     if (member.operations.length > 0) changing.push(member);
   }
   return members;
+}
+
+/**
+ * Checks whether a step must wait for the end of the batch of an earlier step with another saving scope. The new versions
+ * are recorded only then, so a restore would not notice that the later step has changed the same files.
+ */
+function mustFollowRecord(step: BatchedStep, earlier: BatchedStep): boolean {
+  // Guarded changes form a transaction.
+  if (earlier.guarded) return true;
+  const path = resolveLockKey(step);
+  const earlierPath = resolveLockKey(earlier);
+  const areFiles = path.startsWith("/") && earlierPath.startsWith("/");
+  if (!areFiles || path === earlierPath || isWithin(earlierPath, path)) return true;
+  const isInside = isWithin(path, earlierPath);
+  return isInside && savesFiles(earlier.work.kind, earlier.work.request.planned);
 }
 
 /** Returns a step or a removal as the batch hooks of its kind receive it. */

@@ -3,7 +3,12 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { HostError, PipelineAbortedError, type ReadOnlySession } from "../../host/ssh/index.ts";
+import {
+  HostError,
+  PipelineAbortedError,
+  type ReadOnlySession,
+  type RequestPipeline,
+} from "../../host/ssh/index.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/adjacent-groups.ts";
@@ -16,7 +21,7 @@ import type { HostWriter } from "../operations/host-writer.ts";
 import { queueOperations } from "../operations/perform-operations.ts";
 import { type OpenPipeline, openPipeline } from "../operations/pipeline-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
-import { saveOldVersions } from "../restore/index.ts";
+import { listStores, prepareSave, type SaveSender, savesFiles } from "../restore/index.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
 import { type MergedFileWrite, planWrites } from "./merge-writes.ts";
 
@@ -31,11 +36,27 @@ export async function applyAsPipeline(
   const operations = writes.flatMap((write) => write.operations);
   const hasWaited = await waitForEarlierCommands(changing[0]!.session, operations, changing[0]!.progress);
   return changeHost(changing, async (writer) => {
-    if (!hasWaited) await saveOldVersions(writes.flatMap((write) => write.members));
+    const saves: Saves = hasWaited ? new Map() : await prepareSaves(writes);
     const pipeline = hasWaited ? undefined : await openPipeline(writer, operations);
-    if (pipeline) return reportResults(members, await sendWrites(writer, pipeline, writes), report);
+    if (pipeline) return reportResults(members, await sendWrites(writer, pipeline, writes, saves), report);
     for (const _ of members) await report(undefined);
   });
+}
+
+/** The requests that save old versions (rule C24), each under the write that it must precede. */
+type Saves = ReadonlyMap<MergedFileWrite, SaveSender>;
+
+/** Prepares one request for each run of adjacent writes that save their files for the same handlers. */
+async function prepareSaves(writes: readonly MergedFileWrite[]): Promise<Saves> {
+  const joinStores = ({ members: [{ work }] }: MergedFileWrite): string =>
+    savesFiles(work.kind, work.request.planned) ? listStores(work.request.planned).join() : "";
+  const saves = new Map<MergedFileWrite, SaveSender>();
+  for (const run of adjacentGroups(writes, ([first], next) => joinStores(first) === joinStores(next))) {
+    if (joinStores(run[0]) === "") continue;
+    const send = await prepareSave(run.flatMap(({ members }) => members));
+    if (send !== undefined) saves.set(run[0], send);
+  }
+  return saves;
 }
 
 type PendingResults = ReadonlyMap<BatchedStep, Promise<PromiseSettledResult<ConvergeResult>>>;
@@ -65,14 +86,13 @@ async function sendWrites(
   writer: HostWriter,
   { next, reader }: OpenPipeline,
   writes: readonly MergedFileWrite[],
+  saves: Saves,
 ): Promise<PendingResults> {
   const results = new Map<BatchedStep, Promise<PromiseSettledResult<ConvergeResult>>>();
   for (const group of groupForVerification(writes)) {
-    const jobs = group.map(({ members: [first], operations }) => ({
-      operations,
-      progress: first.work.progress,
-    }));
-    for (const [i, performed] of queueOperations(writer, jobs, next).entries()) {
+    const parts = adjacentGroups(group, (_, write) => !saves.has(write));
+    const queued = parts.flatMap((part) => queueWrites(writer, next, part, saves.get(part[0])));
+    for (const [i, performed] of queued.entries()) {
       const [first, ...others] = group[i]!.members;
       results.set(first, settle(verify(first, reader, performed)));
       for (const other of others)
@@ -82,6 +102,25 @@ async function sendWrites(
     await nextTurn();
   }
   return results;
+}
+
+/**
+ * Queues some writes behind the request that saves their old versions, if there is one. If that request fails, the host
+ * skips the writes. Their steps are then applied alone, so the step that cannot save reports the error.
+ */
+function queueWrites(
+  writer: HostWriter,
+  pipeline: RequestPipeline,
+  writes: readonly MergedFileWrite[],
+  sendSave: SaveSender | undefined,
+): readonly Promise<readonly CommandResponse[]>[] {
+  const saved = sendSave && settle(sendSave(pipeline));
+  const jobs = writes.map(({ members: [first], operations }) => ({
+    operations,
+    progress: first.work.progress,
+  }));
+  const queued = queueOperations(writer, jobs, pipeline);
+  return saved === undefined ? queued : queued.map((performed) => performed.finally(() => saved));
 }
 
 async function verify(

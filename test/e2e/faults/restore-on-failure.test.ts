@@ -391,6 +391,49 @@ handler "early" {\nservice {\nname = "lab-web"\naction = "reload"\n}\nrestore_on
     expect(await sh("ls /var/lib/conn3x-restore/* | grep -c '^saved' || :")).toBe("0");
   });
 
+  const silentFile = (name: string, content: string) =>
+    file(name, `/srv/app/${name}`, content).replace("notify = [handler.restart]", "");
+  const betweenSilentFiles = (steps: string, content: string) =>
+    silentFile("a", content) + steps + silentFile("z", content);
+
+  test("restores only the notifying file of a step batch", async () => {
+    const output = await applyAndFail(betweenSilentFiles(config("broken"), "new"));
+    expect(output).toMatch(/restored these files: \/etc\/lab-web\/config [^/]/);
+    expect(await sh("cat /srv/app/?")).toBe("new\nnew");
+    await expectServing("good");
+    await applyAndSettle(betweenSilentFiles(config("better"), "new"));
+    await expectServing("better");
+  });
+
+  test("saves nothing if an earlier step of the batch fails", async () => {
+    await applyAndSettle(betweenSilentFiles(config("good"), "old"));
+    await sh("mount --bind -o ro /srv/app/a /srv/app/a");
+    onTestFinished(async () => void (await sh("umount /srv/app/a")));
+    const output = await applyAndFail(betweenSilentFiles(config("better"), "new"));
+    expect(output).toMatch(/Error: .*\/srv\/app\/a/);
+    expect(output).not.toMatch(/restored/);
+    expect(await sh("cat /srv/app/?; ls /var/lib | grep -c conn3x-restore || :")).toBe("old\nold\n0");
+    await expectServing("good");
+  });
+
+  test("a failed save ends a step batch at the notifying step", async () => {
+    const store = "/var/lib/conn3x-restore";
+    await sh(`mkdir ${store}; mount -t tmpfs -o size=4k,mode=700 none ${store}; echo >${store}/filler`);
+    onTestFinished(async () => void (await sh(`umount ${store}`)));
+    const output = await applyAndFail(betweenSilentFiles(config("better"), "new"));
+    expect(output).toMatch(/config on web1: Failed.*No space left on device.*restore_on_failure = false/);
+    expect(await sh(`ls /srv/app; ls ${store}`)).toBe("a\nfiller");
+    await expectServing("good");
+  });
+
+  test("does not restore a file that a later step has edited without notifying", async () => {
+    const edit = (name: string, more = "") =>
+      `step "${name}" {\nline {\npath = "/srv/app/list"\nline = "${name}"\n}\n${more}\n}\n`;
+    await sh("echo old >/srv/app/list");
+    await applyAndFail(config("broken") + edit("first", "notify = [handler.restart]") + edit("second"));
+    expect(await sh("cat /srv/app/list")).toBe("old\nfirst\nsecond");
+  });
+
   test("a full directory for old versions blocks the change, and the error names the way out", async () => {
     const store = "/var/lib/conn3x-restore";
     await sh(`mkdir ${store}; mount -t tmpfs -o size=4k,mode=700 none ${store}; echo >${store}/filler`);
