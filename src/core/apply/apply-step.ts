@@ -9,7 +9,7 @@ import { findDeclaredChange } from "../guards/change-to-protect.ts";
 import type { GuardedChange } from "../guards/find-guarded-change.ts";
 import { hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { protectChange } from "../guards/protect-change.ts";
-import { deferStart } from "../handlers/deferred-start.ts";
+import { convergeOrDeferStart } from "../handlers/deferred-start.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { assertUnchangedSincePlan } from "../preflight/preflight-check.ts";
@@ -19,7 +19,6 @@ import { removeReturnedEdits, saveForLaterEdits } from "../restore/index.ts";
 import { applyInBatch } from "../step-batch/apply-step-batch.ts";
 import { assertNotStopped } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
-import { converge } from "./converge.ts";
 import { asCreate, type DecodedStep, decodeStep } from "./decoded-step.ts";
 import { createListener, executeSteps, type StepStrategy } from "./execute-steps.ts";
 import { hasMoved, needsRecreation } from "./moved-instance.ts";
@@ -70,12 +69,10 @@ async function prepareAlone(decoded: DecodedStep, unconcealed: ProviderContext):
   const step = { ...(recreate ? asCreate(started) : started), isProtected: guarded !== undefined };
   const modify = async () => {
     await saveForLaterEdits(step, unconcealed.facts);
-    return converge(step, step.found)
-      .catch((error) => deferStart(step, error))
-      .then(
-        (result) => applyLaterEdits(step, result, unconcealed.facts),
-        (error) => reapplyLaterEdits(step, error),
-      );
+    return convergeOrDeferStart(step, step.found).then(
+      (result) => applyLaterEdits(step, result, unconcealed.facts),
+      (error) => reapplyLaterEdits(step, error),
+    );
   };
   return {
     steps: [{ ...started, recreate }],

@@ -5,12 +5,18 @@
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getRoute, getSshBlock } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
-import { getFacts } from "../../resources/framework/fact-query.ts";
+import { getFacts, type ReadResult } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { RequiredStart } from "../../resources/framework/service-restart.ts";
 import type { Value } from "../../values/value.ts";
-import { type ConvergeResult, decideOperations, readAfterApply, verifiedResult } from "../apply/converge.ts";
+import {
+  type ConvergeResult,
+  converge,
+  decideOperations,
+  readAfterApply,
+  verifiedResult,
+} from "../apply/converge.ts";
 import type { StartedStep } from "../apply/started-step.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -32,12 +38,18 @@ export function findServiceStart(
   return kind.execution.started({ settings, prior, before, after });
 }
 
+/** Like {@link converge}, but leaves a failed start to a later handler. Single steps and retries in a batch both use it. */
+export const convergeOrDeferStart = (
+  step: StartedStep,
+  before: ReadResult<unknown>,
+): Promise<ConvergeResult> => converge(step, before).catch((error) => deferStart(step, error));
+
 /**
  * Completes a step that has done everything but start its service.
  *
  * @throws the step's error if anything else has failed, or if no handler follows
  */
-export async function deferStart(step: StartedStep, error: unknown): Promise<ConvergeResult> {
+async function deferStart(step: StartedStep, error: unknown): Promise<ConvergeResult> {
   const { context, session, kind, request, desired, progress } = step;
   if (!(error instanceof InstanceFailure) || kind.execution?.started === undefined) throw error;
   if (error.diagnostic.code === "login-lockout") throw error;

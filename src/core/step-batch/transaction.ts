@@ -8,7 +8,6 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import {
   type ConvergeResult,
-  converge,
   decideOperations,
   readAfterApply,
   readBeforeApply,
@@ -24,7 +23,7 @@ import { mergeGuardedChanges } from "../guards/find-guarded-change.ts";
 import { forgetGuardedPaths } from "../guards/guarded-paths.ts";
 import { hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { protectChange } from "../guards/protect-change.ts";
-import { deferStart } from "../handlers/deferred-start.ts";
+import { convergeOrDeferStart } from "../handlers/deferred-start.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -103,8 +102,7 @@ async function finishMember(
   // A step that the transaction has partly applied cannot be reported as not started.
   const isPartlyApplied = hasChanges && isStarted;
   if (isStopping && !isPartlyApplied) return undefined;
-  const retry = readBeforeApply(work).then((found) => converge(work, found));
-  return settle(retry.catch((error) => deferStart(work, error)));
+  return settle(readBeforeApply(work).then((found) => convergeOrDeferStart(work, found)));
 }
 
 interface MergedResult {

@@ -106,7 +106,7 @@ export async function applyInstance(
     retries,
     ignoresErrors: ignoreErrors,
     mayRetry: () => context.store.problem === undefined,
-    precedesHandler: () => !ignoreErrors && precedesHandler(context.decided, instance),
+    ...(ignoreErrors && { precedesHandler: () => false }),
     findSharedChange: () => findShardMigration(context, instance),
   };
   const response = skipResponse ?? (await context.provider.applyResource(request));
@@ -320,6 +320,7 @@ export function buildApplyRequest(
     ...(store.mayLoseJournal && { mayLoseJournal: true }),
     onProgress: createProgressReporter(context.events, subject),
     checked: true,
+    precedesHandler: () => precedesHandler(context.decided, instance),
     joinRun: context.joinRun?.get(subject.address),
     ...(subject.role === "handler" && decision.requiresReplace.length > 0 && { lastRun: existing?.object }),
     kept:
