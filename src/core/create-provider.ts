@@ -383,10 +383,11 @@ export function createProvider({
       familyOf(type, planned) {
         const kind = getKind(type);
         if (kind.role !== "step") return undefined;
-        const name = kind.execution?.batch?.group(toConfigRequest(kind, plainObject(planned)));
-        return name === undefined
-          ? undefined
-          : { name, startsServices: kind.execution!.started !== undefined };
+        const batch = kind.execution?.batch;
+        if (batch === undefined) return undefined;
+        const request = toConfigRequest(kind, plainObject(planned));
+        const name = batch.group(request);
+        return name === undefined ? undefined : { name, isExclusive: batch.isExclusive?.(request) };
       },
       apply(requests, { begin, ended }) {
         for (const request of requests) recordSuperseded(context, request);

@@ -408,8 +408,8 @@ export interface ApplyResponse {
 /** The batch group of a step. */
 interface StepFamily {
   readonly name: string;
-  /** Whether the step can start a service, which the next step may need on another host. */
-  readonly startsServices?: boolean;
+  /** Whether only the instances of this step may share its batches. */
+  readonly isExclusive?: boolean | undefined;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { findEngines } from "../engines/engine.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { conn3x } from "./conn3x.ts";
@@ -116,59 +116,88 @@ done`),
     await expectApply("", {});
   });
 
-  test("services start in the order of their steps, share one watch, and are not restarted by their handlers", async () => {
-    const names = ["c", "a", "b"];
+  test("a loop of services shares one watch and needs no restarts, and separate steps share a batch to stop them", async () => {
+    const names = ["a", "b", "c"];
     for (const name of names) await install(name, daemon());
-    const services = (state: object) =>
-      names
-        .map((name) => step(name, "service", { name, ...state }, `notify = [handler.${name}]\n`))
-        .join("") +
-      names
-        .map((name) => `handler "${name}" {\nservice {\nname = "${name}"\naction = "restart"\n}\n}\n`)
-        .join("");
+    const notify = `notify = [${names.map((name) => `handler.${name}`)}]\n`;
+    const forEach = `for_each = toset(${JSON.stringify(names)})\n`;
+    const services = step("all", "service", { name: "${each.key}", ...started }, forEach + notify);
+    const handlers = names.map(
+      (name) => `handler "${name}" {\nservice {\nname = "${name}"\naction = "restart"\n}\n}\n`,
+    );
     await must("systemctl daemon-reload");
-    await expectApply(services(started), { reloads: 1, watches: 1 });
-    expect(await takeLines("/tmp/starts")).toEqual(names);
+    await expectApply(services + handlers.join(""), { reloads: 1, watches: 1 });
+    expect((await takeLines("/tmp/starts")).sort()).toEqual(names);
     expect(await listStates("a b c")).toBe("active enabled\n".repeat(3));
     const stopped = names.map((name) => step(name, "service", { name, running: false, enabled: false }));
     await expectApply(stopped.join(""), { reloads: 1, watches: 0 });
     expect(await listStates("a b c")).toBe("inactive disabled\n".repeat(3));
   });
 
-  test.for([
-    ["fails to start", "/bin/false\nType=notify", false],
-    ["dies during the watch", diesLater, true],
-    ["dies and is restarted", `${diesLater}\nRestart=on-failure`, true],
-  ] as const)(
-    "a service that %s fails its own step, and undoes the later steps",
-    async ([, command, mayOverlap]) => {
+  const kinds = ["service", "systemd_unit"] as const;
+  const removeUnits = () =>
+    must(`cd /etc/systemd/system; for u in a b c; do systemctl disable --now $u; done
+rm -f [abc].service /run/ready; systemctl daemon-reload; systemctl reset-failed`);
+
+  /** Returns separate steps or one loop that start units. For `service`, it installs the units first. */
+  async function startAll(kind: string, contents: Record<string, string>, isLoop = false): Promise<string> {
+    const entries = Object.entries(contents);
+    if (kind === "service") for (const [name, content] of entries) await install(name, content);
+    const getSettings = (name: string, content: string) =>
+      kind === "service" ? { name, ...started } : { name: `${name}.service`, content, ...started };
+    if (!isLoop)
+      return entries.map(([name, content]) => step(name, kind, getSettings(name, content))).join("");
+    const forEach = `for_each = ${JSON.stringify(contents)}\n`;
+    return step("all", kind, getSettings("${each.key}", "${each.value}"), forEach);
+  }
+
+  describe.for(kinds)("%s steps that start units", (kind) => {
+    beforeEach(removeUnits);
+    afterEach(removeUnits);
+
+    test.for(["separate steps", "a loop"])("leave a failed start to a later handler, in %s", async (form) => {
+      const needsFile = daemon("/bin/sh -c 'test -e /run/ready && exec /bin/sleep 600'");
+      const steps = await startAll(kind, { a: needsFile, b: daemon() }, form === "a loop");
+      const repair = step("f", "file", { path: "/run/ready", content: "x" }, "notify = [handler.r]\n");
+      const handler = 'handler "r" {\nservice {\nname = "a"\naction = "restart"\n}\n}\n';
+      const { failed, output } = await apply(steps + repair + handler);
+      expect(failed, output).toEqual([]);
+      expect(output).toContain("Start of the service was deferred");
+      expect(await listStates("a b")).toBe("active enabled\n".repeat(2));
+    });
+
+    test("wait for the watch of the previous step", async () => {
+      const database = daemon("/bin/sh -c '/bin/sleep 0.6; touch /run/ready; exec /bin/sleep 600'");
+      const application = daemon("/bin/sleep 600\nExecStartPre=/bin/test -e /run/ready");
+      await expectApply(await startAll(kind, { a: database, b: application }), { done: ["a", "b"] });
+      expect(await takeLines("/tmp/starts")).toEqual(["a", "b"]);
+    });
+
+    test("change nothing after a step whose service dies", async () => {
+      await install("c", daemon());
+      await must("systemctl start c");
+      const rival = `[Unit]\nConflicts=c.service\n${daemon()}`;
+      const result = await apply(await startAll(kind, { a: daemon(diesLater), b: rival }));
+      expect(result, result.output).toMatchObject({ done: [], failed: ["a"] });
+      if (kind === "service") expect(result.output).toContain("could not enable and start the service a");
+      expect(await takeLines("/tmp/starts")).toEqual(["c", "a"]);
+      expect(await must("systemctl is-active c")).toBe("active\n");
+    });
+
+    test.for([
+      ["fails to start", "/bin/false\nType=notify"],
+      ["dies during the watch", diesLater],
+      ["dies and is restarted", `${diesLater}\nRestart=on-failure`],
+    ] as const)("keep the other instances of a loop running if one %s", async ([, command]) => {
       const contents = { a: daemon(), b: daemon(command), c: daemon() };
-      const toSteps = (kind: string, getSettings: (name: string, content: string) => object) =>
-        Object.entries(contents)
-          .map(([name, content]) => step(name, kind, getSettings(name, content)))
-          .join("");
-      const clean = () =>
-        must(
-          "systemctl disable --now a b c; cd /etc/systemd/system; rm -f [abc].service; systemctl daemon-reload; systemctl reset-failed",
-        );
-
-      await clean();
-      const units = await apply(
-        toSteps("systemd_unit", (name, content) => ({ name: `${name}.service`, content, ...started })),
-      );
-      expect(units, units.output).toMatchObject({ done: ["a"], failed: ["b"] });
-      expect(await listStates("a c")).toBe("active enabled\ninactive\n");
-      await must("! find /etc/systemd/system | grep /c.service");
-      await expectApply("", {});
-
-      for (const [name, content] of Object.entries(contents)) await install(name, content);
-      const services = await apply(toSteps("service", (name) => ({ name, ...started })));
-      expect(services, services.output).toMatchObject({ done: ["a"], failed: ["b"] });
-      expect(await listStates("a c")).toBe("active enabled\ninactive disabled\n");
-      if (!mayOverlap) expect(await takeLines("/tmp/starts")).not.toContain("c");
-      await clean();
-    },
-  );
+      const result = await apply(await startAll(kind, contents, true));
+      expect(result, result.output).toMatchObject({ done: ["all", "all"], failed: ["all"] });
+      expect(result.output).toMatch(/start the service b\b/);
+      expect(await listStates("a c")).toBe("active enabled\n".repeat(2));
+      const starts = await takeLines("/tmp/starts");
+      expect(starts.filter((name) => name !== "b").sort()).toEqual(["a", "c"]);
+    });
+  });
 
   test("a oneshot unit waits for the watch, and the handler of an earlier step runs after the repair", async () => {
     await install("a", daemon());
@@ -179,7 +208,7 @@ ${step("b", "service", { name: "b", running: true })}
 ${step("c", "service", { name: "c", running: true })}
 handler "h" {\ncommand { run = "echo handler >>/tmp/starts" }\n}\n`;
     expect(await apply(body)).toMatchObject({ done: ["a"], failed: ["b"] });
-    expect(await takeLines("/tmp/starts")).toEqual(["a", "b", "b"]);
+    expect(await takeLines("/tmp/starts")).toEqual(["a", "b"]);
     await install("b", daemon());
     await expectApply(body, {});
     expect(await takeLines("/tmp/starts")).toEqual(["b", "c", "handler"]);

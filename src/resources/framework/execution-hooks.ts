@@ -45,6 +45,11 @@ export interface BatchHooks<S, F> {
    * undefined if the step cannot be batched.
    */
   readonly group: (request: ValidateRequest<S> & { readonly isRemoval?: boolean }) => string | undefined;
+  /**
+   * Checks whether only the instances of this step may share its batches. The next step then waits until the step has
+   * ended on all hosts.
+   */
+  readonly isExclusive?: (request: ValidateRequest<S> & { readonly isRemoval?: boolean }) => boolean;
   /** Predicts the read result after the earlier steps have run, or returns undefined if the host must be read again. */
   readonly predict: (request: BatchPredictRequest<S, F>) => ReadResult<F> | undefined;
   /**

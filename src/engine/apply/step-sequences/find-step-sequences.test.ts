@@ -1,36 +1,29 @@
 import { expect, test } from "vitest";
 import { fromPlain } from "../../../values/plain-data.ts";
-import { boolType, objectOf } from "../../../values/type.ts";
+import { boolType } from "../../../values/type.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import { getStepFamily } from "./find-step-sequences.ts";
 
-const step = {
-  resource: { origin: { role: "step" } },
-  lifecycle: { preconditions: [], postconditions: [] },
-} as unknown as LoadedResource;
-
-function onHost(host: string, skipped = false): PlannedInstance {
-  const planned = fromPlain({ skipped }, objectOf({ skipped: boolType }));
-  return {
-    type: {},
-    subject: { host },
-    decision: {},
-    config: planned,
-    planned,
-  } as unknown as PlannedInstance;
+/** Returns the family of a step that has one instance for each flag. */
+function getFamily(address: string, ...areExclusive: boolean[]): string | undefined {
+  const step = {
+    resource: { address, origin: { role: "step" } },
+    lifecycle: { preconditions: [], postconditions: [] },
+  } as unknown as LoadedResource;
+  const instances = areExclusive.map((flag) => {
+    const planned = fromPlain(flag, boolType);
+    return { type: {}, decision: {}, config: planned, planned } as unknown as PlannedInstance;
+  });
+  return getStepFamily((_, { data }) => ({ name: "units", isExclusive: data === true }), step, instances);
 }
 
-test("lets steps that start services share a sequence only if they change the same hosts", () => {
-  const getFamily = (...instances: PlannedInstance[]) =>
-    getStepFamily(() => ({ name: "services", startsServices: true }), step, instances);
-  const onBoth = getFamily(onHost("db"), onHost("web"));
-  expect(onBoth).toBeDefined();
-  expect(getFamily(onHost("web"), onHost("db"), onHost("db"))).toBe(onBoth);
-  expect(getFamily(onHost("web"))).not.toBe(onBoth);
-  expect(getFamily(onHost("db", true), onHost("web"))).toBe(getFamily(onHost("web")));
+test("gives a step with an exclusive instance a family of its own", () => {
+  expect(getFamily("a", false, true)).toBeDefined();
+  expect(getFamily("a", false, true)).not.toBe(getFamily("b", false, true));
+  expect(getFamily("a", false, true)).not.toBe(getFamily("b", false));
 });
 
-test("lets other steps share a sequence whichever hosts they change", () => {
-  expect(getStepFamily(() => ({ name: "files" }), step, [onHost("db")])).toBe("files");
+test("lets other steps share their family", () => {
+  expect([getFamily("a", false), getFamily("b", false)]).toEqual(["units", "units"]);
 });

@@ -3,7 +3,6 @@
  * together. Hosts do not wait for each other between the steps of a sequence.
  */
 
-import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { instanceAddress } from "../../../values/address.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
@@ -100,13 +99,10 @@ export function getStepFamily(
   if (lifecycle.preconditions.length + lifecycle.postconditions.length > 0) return undefined;
   const of = ({ type, config, planned, decision }: PlannedInstance) =>
     isWhollyKnown(config) && !decision.createFirst ? familyOf(type.name, planned) : undefined;
-  const family = of(instances[0]!);
-  if (family === undefined || instances.some((one) => of(one)?.name !== family.name)) return undefined;
-  if (!family.startsServices) return family.name;
-  // A service may need one that the previous step starts on other hosts, so such steps keep waiting for each other.
-  const acting = instances.filter(({ planned }) => !isSkipped(planned));
-  const hosts = new Set(acting.map(({ subject }) => subject.host));
-  return JSON.stringify([family.name, ...[...hosts].sort()]);
+  const families = instances.map(of);
+  const name = families[0]?.name;
+  if (name === undefined || families.some((one) => one?.name !== name)) return undefined;
+  return families.some((one) => one!.isExclusive) ? `${name} in ${resource.address}` : name;
 }
 
 /**

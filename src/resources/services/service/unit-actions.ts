@@ -11,8 +11,6 @@ export interface UnitVerification {
   readonly files: Readonly<Record<string, string>>;
   /** Whether the lines that systemd would ignore are errors. */
   readonly isStrict?: boolean;
-  /** Whether neither the unit nor its file exists yet, so that deleting the file undoes the step. */
-  readonly isNew?: boolean;
 }
 
 /** The verbs that need nothing but the name of a unit. */

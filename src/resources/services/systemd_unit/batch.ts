@@ -1,15 +1,8 @@
 /** @module Applies adjacent `systemd_unit` steps, or their removals, as one transaction. */
 
 import { type BatchHooks, type BatchPredictRequest, getFacts, getFileText } from "../../framework/index.ts";
-import {
-  getBatchGroup,
-  isBatchable,
-  keepsState,
-  listAwaitedUnits,
-  listStartedUnits,
-  mayStartDuringWatch,
-  startsUnit,
-} from "../service/batch-rules.ts";
+import { getBatchGroup, isBatchable, keepsState, mayStartUnit, startsUnit } from "../service/batch-rules.ts";
+import { selectActions } from "../service/unit-actions.ts";
 import type { UnitFacts } from "./facts.ts";
 import { mergeUnitOperations } from "./merge-unit-operations.ts";
 import { extractInstallSettings } from "./operations.ts";
@@ -18,6 +11,7 @@ import { changesCalendar } from "./timer-schedule.ts";
 
 export const unitBatch: BatchHooks<UnitSettings, UnitFacts> = {
   group: ({ config }) => getBatchGroup("units", config),
+  isExclusive: ({ config }) => mayStartUnit(config),
   predict: (request) => (canJoinBatch(request) ? request.step.found : undefined),
   merge: mergeUnitOperations,
   mergesRemovals: true,
@@ -25,7 +19,7 @@ export const unitBatch: BatchHooks<UnitSettings, UnitFacts> = {
 };
 
 function canJoinBatch({
-  step: { name, desired, found },
+  step: { desired, found },
   earlierOfKind,
 }: BatchPredictRequest<UnitSettings, UnitFacts>): boolean {
   const { unit, files = [] } = getFacts(found) ?? {};
@@ -49,14 +43,12 @@ function canJoinBatch({
   if (siblings.length > 0 && !onlyAddsDropIns) return false;
   if (!isNew && !isSameState && !unit.isCurrent) return false;
 
-  const awaited = listAwaitedUnits(name, earlierOfKind);
   if (startsUnit(desired, unit)) {
-    // A stop does not undo a oneshot unit. It can also forget that it has run, and would be started again.
-    if (unit.isOneshot || unit.starting || /^\s*Type\s*=\s*oneshot/m.test(content)) return false;
-    // If an earlier service dies, a new file is deleted again, whereas an edit could not be undone.
-    return (isNew || content === oldContent) && mayStartDuringWatch(desired.name, awaited);
+    // A oneshot unit can forget that it has run, and would be started again.
+    const isOneshot = unit.isOneshot || /^\s*Type\s*=\s*oneshot/m.test(content);
+    return !isOneshot && !unit.starting;
   }
-  if (isNew) return true;
+  if (isNew || unit.running) return true;
   // An earlier unit can start one that exists, which must then still have its old file.
-  return awaited.length === 0 && (unit.running || listStartedUnits(earlierOfKind).length === 0);
+  return earlierOfKind.every(({ operations }) => selectActions(operations, "start").length === 0);
 }

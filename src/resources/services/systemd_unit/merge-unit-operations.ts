@@ -15,8 +15,8 @@ import {
 import { reloadUnitsIfChanged } from "../service/daemon-reload-check.ts";
 import startUnitsLibrary from "../service/start-units.sh";
 import { listActions, selectActions, type UnitAction, type UnitVerb } from "../service/unit-actions.ts";
-import { managedUnits, runInScope, type Scope } from "../service/user-scope.ts";
-import { reloadUnits, retireUnits, retireUnitsFunction } from "./operations.ts";
+import { runInScope, type Scope } from "../service/user-scope.ts";
+import { reloadUnits, retireUnits } from "./operations.ts";
 import { pauseTimers, resumeTimers } from "./timer-schedule.ts";
 import { verifyTogether } from "./verify-units.ts";
 
@@ -43,7 +43,7 @@ export function mergeUnitOperations({
     ...selectScripts(all, "prepare"),
     ...inScope([...forUnits(all, "pause", pauseTimers), ...forUnits(all, "retire", retireUnits)]),
     ...fileChanges.map((one) => reloadAfterFailure(one, reload!)),
-    ...inScope(changeUnits(steps)),
+    ...inScope(changeUnits(all)),
     ...selectScripts(all, "report"),
   ];
 }
@@ -88,72 +88,37 @@ const stopInOrder = (units: readonly string[]): Operation =>
 const activateTimers = (timers: readonly string[]): Operation =>
   run("start the timers", script`systemctl start -- ${timers}`);
 
-const findNewUnit = ({ operations }: UnitStep): string | undefined =>
-  selectActions(operations, "verify").find(({ isNew }) => isNew)?.unit;
-
 /** Returns the operations that follow the changes of the files. */
-function changeUnits(steps: readonly UnitStep[]): readonly Operation[] {
-  const all = steps.flatMap(({ operations }) => operations);
-  // An existing unit is enabled only after the watch, because disabling it again could delete the links of others.
-  const linksLate = (step: UnitStep) =>
-    findNewUnit(step) === undefined && selectActions(step.operations, "start").length > 0;
-  const { early = [], late = [] } = Object.groupBy(steps, (step) => (linksLate(step) ? "late" : "early"));
+function changeUnits(all: readonly Operation[]): readonly Operation[] {
   const stops = forUnits(all, "stop", stopInOrder);
-  const starts = [...forUnits(all, "activate", activateTimers), ...startInOrder(steps), ...changeLinks(late)];
+  const starts = [...forUnits(all, "activate", activateTimers), ...startAndWatch(all)];
   if (selectActions(all, "reload").length === 0) {
     const [first] = all.flatMap(listActions).filter((action) => "unit" in action);
     const check = first ? [run(reloadUnits.purpose, reloadUnitsIfChanged(first.unit, true))] : [];
-    return [...check, ...stops, ...changeLinks(early), ...starts];
+    return [...check, ...stops, ...changeLinks(all), ...starts];
   }
   // Resuming the timers includes a reload.
   const [reload = reloadUnits] = forUnits(all, "resume", resumeTimers);
-  return [...changeLinks(early, ["--no-reload"]), reload, ...stops, ...starts];
+  return [...changeLinks(all, ["--no-reload"]), reload, ...stops, ...starts];
 }
 
-/** Returns the operations that disable and enable units. If that fails, the new units are deleted again. */
-function changeLinks(steps: readonly UnitStep[], options: readonly string[] = []): readonly Operation[] {
-  const all = steps.flatMap(({ operations }) => operations);
-  const newUnits = steps.flatMap((step) => findNewUnit(step) ?? []);
-  return (["disable", "enable"] as const).flatMap((verb) =>
+/** Returns the operations that disable and enable units. */
+const changeLinks = (all: readonly Operation[], options: readonly string[] = []): readonly Operation[] =>
+  (["disable", "enable"] as const).flatMap((verb) =>
     forUnits(all, verb, (units) =>
-      run(
-        `${verb} the units`,
-        script`systemctl ${verb} ${options} -- ${units} && exit
-set -- ${newUnits}
-${discardAndFail}`,
-      ),
+      run(`${verb} the units`, script`systemctl ${verb} ${options} -- ${units}`),
     ),
   );
-}
 
 /**
- * Returns the operation that starts and watches units, if there are any. After a failure, it undoes the later steps, so that
- * they count as not started. The step of the failed unit is then applied alone, and reports the error.
+ * Returns the operation that starts and watches units, if there are any. The instance of a unit that fails is then applied
+ * alone, and reports the error.
  */
-function startInOrder(steps: readonly UnitStep[]): readonly Operation[] {
-  const units: string[] = [];
-  const resets: string[] = [];
-  const selectDiscarded: Script[] = [];
-  for (const step of steps) {
-    const newUnit = findNewUnit(step);
-    if (newUnit !== undefined)
-      selectDiscarded.push(script`[ "$c3x_healthy" -ge ${units.length} ] || set -- "$@" ${newUnit}`);
-    for (const { unit, mayHaveFailed } of selectActions(step.operations, "start")) {
-      units.push(unit);
-      if (mayHaveFailed) resets.push(unit);
-    }
-  }
-  if (units.length === 0) return [];
-  const start = script`${raw(startUnitsLibrary)}
-c3x_start_units ${resets.join(" ")} ${units} && exit
-set --
-${lines([...selectDiscarded, discardAndFail])}`;
-  return [run("start the units", start)];
+function startAndWatch(all: readonly Operation[]): readonly Operation[] {
+  const starts = selectActions(all, "start");
+  if (starts.length === 0) return [];
+  const resets = starts.filter(({ mayHaveFailed }) => mayHaveFailed).map(({ unit }) => unit);
+  const reset = resets.length === 0 ? [] : [script`systemctl reset-failed -- ${resets} 2>/dev/null`];
+  const start = script`c3x_start_units ${starts.map(({ unit }) => unit)}`;
+  return [run("start the units", lines([raw(startUnitsLibrary), ...reset, start]))];
 }
-
-/** Deletes the new units in the positional parameters, and fails. */
-const discardAndFail = script`[ $# != 0 ] || exit 1
-${retireUnitsFunction}
-c3x_retire_units "$@" && for unit; do rm -f -- ${managedUnits}/"$unit"; done
-systemctl daemon-reload
-exit 1`;

@@ -10,7 +10,6 @@ import {
   type Operation,
   quickScript,
   raw,
-  type Script,
   type ScriptOperation,
   script,
   slowScript,
@@ -100,15 +99,12 @@ systemctl daemon-reload`,
   );
 }
 
-/** Defines `c3x_retire_units`. */
-export const retireUnitsFunction: Script = raw(retireUnitsLibrary);
-
 /** Returns an operation that stops and disables units, unless a package also provides them. */
 export const retireUnits = (units: readonly string[]): Operation =>
   withActions(
     slowScript(
       `remove ${units.join(" and ")}`,
-      lines([retireUnitsFunction, script`c3x_retire_units ${units}`]),
+      lines([raw(retireUnitsLibrary), script`c3x_retire_units ${units}`]),
       {
         isContained: true,
       },

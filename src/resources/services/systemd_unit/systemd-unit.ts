@@ -293,10 +293,9 @@ function installUnit({
   const operations: Operation[] = [];
   if (write.length > 0) {
     const change = [...write, reloadUnits];
-    const isNew = !unit!.exists && desired.drop_in === null && file!.content === undefined;
     const willRun = unit!.exists && (unit!.running || desired.running === true);
     operations.push(
-      verifyUnit({ unit: name, files: { [fileName(desired)]: content }, isNew }),
+      verifyUnit({ unit: name, files: { [fileName(desired)]: content } }),
       ...(willRun && changesCalendar(name, getFileText(file!), content)
         ? withPausedTimer(name, change)
         : change),
