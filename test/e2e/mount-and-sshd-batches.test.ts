@@ -98,6 +98,16 @@ handler "h${n}" {\ncommand { run = "touch /run/notified-${n}" }\n}\n`,
     await must("systemctl stop busy");
   });
 
+  test("nested mounts of a loop are removed deepest first", async () => {
+    const path = '${["/srv/n", "/srv/n/b", "/srv/n/b/c", "/srv/n2"][tonumber(each.key)]}';
+    const settings = `path = "${path}"\nsource = "tmpfs"\ntype = "tmpfs"\noptions = ["mode=0755"]`;
+    await apply(loop("mount", 4, settings));
+    expect(await listMounted("/srv/n")).toBe("/srv/n /srv/n/b /srv/n/b/c /srv/n2\n");
+    const { failed, output } = await apply(loop("mount", 0, settings));
+    expect(failed, output).toEqual([]);
+    expect([await listMounted("/srv/n"), await listStored("/srv/n")]).toEqual(["\n", "\n"]);
+  });
+
   test("a mount point that a link leads into an earlier, world-writable mount is refused", async () => {
     await must("mkdir -p /srv/d0/inner; ln -s /srv/d0 /srv/link");
     const mounts = [tmpfs("/srv/d0", "mode=0777"), tmpfs("/srv/link/inner/x")];

@@ -31,9 +31,12 @@ const gatherMs = 20;
 /**
  * Returns a function that applies a change in its turn. Changes can share a batch if they have the same session and the
  * same key. A change without a key is applied at once.
+ *
+ * @param compare orders the changes that wait for the same lock. By default, they keep the order of their arrival.
  */
 export function createBatchQueue<T extends { readonly session: ReadOnlySession }, R>(
   applyBatch: (changes: readonly T[]) => Promise<BatchOutcomes<R>>,
+  compare?: (a: T, b: T) => number,
 ): (key: QueueKey | undefined, change: T, applyAlone: () => Promise<R>) => Promise<R> {
   const sessions = new WeakMap<ReadOnlySession, Map<string, Entry<T, R>[]>>();
   /** Offers changes to a batch, and resolves those that it has completed. */
@@ -49,6 +52,7 @@ export function createBatchQueue<T extends { readonly session: ReadOnlySession }
   async function drain(waiting: Entry<T, R>[], onClosed: () => void): Promise<void> {
     await nextTurn();
     for (let size = maxBatchSize; waiting.length > 0;) {
+      if (compare) waiting.sort((a, b) => compare(a.change, b.change));
       const offered = waiting.slice(0, size);
       const outcomes = await offer(offered);
       const count = Math.max(outcomes.length, 1);
