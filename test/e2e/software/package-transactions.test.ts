@@ -95,6 +95,23 @@ describeLab("downloads during earlier steps", () => {
     expect(await listLeftovers()).toBe("");
   });
 
+  test("are left to the step if they would take the last gigabyte", async () => {
+    await using mirror = await useMirror();
+    await updateLists();
+    // The free space exceeds the reserve by less than the size of the package.
+    await sh(
+      "mount -t tmpfs -o size=$((1048576 + 40 + $(stat -c %s /var/lib/dpkg/status) / 1024))k tmpfs /var/tmp",
+    );
+    const inspect = step(
+      "inspect",
+      "command",
+      'run = "while [ -e /var/tmp/conn3x-fetch.*/running ]; do sleep 0.1; done; cd /var/tmp/conn3x-fetch.* && grep -q tree_ uris && ! ls tree_*"',
+    );
+    await createCircuitFixture(lab, inspect + install("tree")).run("apply -auto-approve");
+    expect(mirror.requested).toEqual(["tree"]);
+    expect(await listInstalled("tree")).toBe("tree");
+  });
+
   test("disappear if an earlier step fails", async () => {
     await using _ = await useMirror();
     await updateLists();

@@ -3,6 +3,7 @@
 # The download uses a private directory as apt's archive, so it needs none of apt's locks. The directory also has:
 # - "status", a copy of dpkg's database, which is inconsistent while packages are being installed;
 # - "taken", the names of the packages whose steps have begun;
+# - "uris", the files that the next download needs, with their sizes;
 # - "paused", while a step is downloading.
 
 # c3x_find_archives
@@ -28,10 +29,9 @@ c3x_begin_downloads() {
   : >>taken && chmod 711 .
 }
 
-# c3x_download_once OPTION... -- NAME...
-# Runs one download. It fails only if it was interrupted.
-c3x_download_once() {
-  for c3x_file in "$c3x_archives"*.deb; do [ ! -f "$c3x_file" ] || printf '%s\0' "$c3x_file"; done | xargs -0r ln -st .
+# c3x_run_download OPTION... -- NAME...
+# Runs apt-get on the current directory. It fails only if it was interrupted.
+c3x_run_download() {
   c3x_cache=
   c3x_is_current srcpkgcache || c3x_cache=-oDir::Cache::srcpkgcache=
   nice apt-get -qq --download-only --no-upgrade --no-remove -o Debug::NoLocking=true -o Dir::Log::Planner= \
@@ -46,6 +46,25 @@ c3x_download_once() {
   done
 }
 
+# c3x_has_ample_space
+# Succeeds if the directory, with the files in "uris", would take at most half of the space that is free without it, and leave 1 GiB.
+c3x_has_ample_space() {
+  c3x_free=$(df -Pk . | awk 'NR == 2 { print $4 }')
+  c3x_stored=$(du -sk . | cut -f 1)
+  c3x_needed=$(awk '{ bytes += $3 } END { printf "%.0f", bytes / 1024 }' uris)
+  c3x_left=$((c3x_free - c3x_needed))
+  [ "$c3x_left" -ge 1048576 ] && [ "$c3x_left" -ge $((c3x_stored + c3x_needed)) ]
+}
+
+# c3x_download_once OPTION... -- NAME...
+# Runs one download, unless it would take space that the earlier steps may need. It fails only if it was interrupted.
+c3x_download_once() {
+  for c3x_file in "$c3x_archives"*.deb; do [ ! -f "$c3x_file" ] || printf '%s\0' "$c3x_file"; done | xargs -0r ln -st .
+  c3x_run_download --print-uris "$@" >uris || return
+  [ -s uris ] && c3x_has_ample_space || return 0
+  c3x_run_download "$@"
+}
+
 # c3x_download NAMES OPTION...
 # Downloads the packages in NAMES, one per line, with their dependencies. It waits until a step has updated outdated package
 # lists. The caller must define c3x_is_fresh.
@@ -58,8 +77,6 @@ c3x_download() {
       sleep 0.5 || sleep 1
       continue
     fi
-    # The earlier steps need the last gigabyte more urgently.
-    [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -gt 1048576 ] || exit
     # shellcheck disable=SC2086 # Package names have no spaces or wildcards.
     c3x_download_once "$@" -- $c3x_remaining && return
   done
