@@ -58,11 +58,12 @@ export function withAdvisorySettings(kind: StepKind, object: PlainObject, config
  */
 export const getPlannedRemovals = (
   scope: StepScope,
-  { shown }: PlannedPrivateData = {},
+  { shown, shownInstalls }: PlannedPrivateData = {},
 ): PlannedRemovals => ({
   // Few kinds read this, and it builds the claims of all changes on the host.
   get named() {
     return listClaimedNames(getHostRecord(scope).changes.listClaims, scope.kind.name, "forbids");
   },
   ...(shown === undefined ? {} : { shown }),
+  ...(shownInstalls && { shownInstalls }),
 });

@@ -150,7 +150,7 @@ export async function buildPlanResponse(
       decision.action === "create"
         ? planInheritedDirectories(context, kind, planned, ownPrivate)
         : ownPrivate,
-      listShownObjects(decision.action === "delete" ? removalResult : checkResult),
+      decision.action === "delete" ? removalResult : checkResult,
     ),
     ...getCurrentFiles(kind, [request.prior, removalResult?.facts], [planned, checkResult.facts]),
     ...getSecretAdder(kind, planned, request.config),
@@ -167,9 +167,6 @@ function notifiesRestoringHandlers(kind: Kind, planned: Value): boolean {
   const keepsRevision = typeof getOwnerRevision(planned) === "string";
   return !keepsRevision && !wasSkipped(getFields(planned));
 }
-
-const listShownObjects = (result: PlanCheckResult | undefined): readonly string[] | undefined =>
-  result?.successors ?? result?.besides?.removes;
 
 /** Returns the fields of a decision that describe the object that the plan found on the host. */
 function getObjectFindings(checkResult: PlanCheckResult, fileDiffs: readonly FileDiff[]) {
@@ -293,20 +290,23 @@ function applyDeletesData(
 }
 
 /**
- * Saves the side-effect removals that the plan shows, such as dependent packages, in the private state. Any list from
+ * Saves the side effects that the plan shows, such as the removal of dependent packages, in the private state. Any list from
  * an earlier plan is replaced.
  */
 export function withShownRemovals(
   kind: Kind,
   bytes: Uint8Array,
-  shown: readonly string[] | undefined,
+  result: PlanCheckResult | undefined,
 ): Uint8Array {
   if (kind.role === "action" || kind.plan?.sideEffects === undefined) return bytes;
-  const { shown: before, ...planned } = decodePlanned(bytes);
+  const shown = result?.successors ?? result?.besides?.removes;
+  const shownInstalls = result?.besides?.installs;
+  const { shown: before, shownInstalls: _, ...planned } = decodePlanned(bytes);
   if (before === undefined && shown === undefined) return bytes;
   return encodePlanned(kind.schema, decodePrivate(kind.schema, bytes), {
     ...planned,
     ...(shown && { shown }),
+    ...(shownInstalls && { shownInstalls }),
   });
 }
 

@@ -42,6 +42,8 @@ export interface PlannedPrivateData {
   readonly replaced?: Uint8Array;
   /** The names of other objects, such as dependent packages, that the plan showed would also be removed. */
   readonly shown?: readonly string[];
+  /** See `SideEffects.installs`. */
+  readonly shownInstalls?: readonly string[];
   /** The attribute names and their hash that identify the skipped instance of a replacement. See `plan-disabling.ts`. */
   readonly successor?: readonly string[];
   /** See `Decision.cover`. */
@@ -62,13 +64,15 @@ export function encodePlanned(
   data: PrivateData,
   planned: PlannedPrivateData,
 ): Uint8Array {
-  const { creating, begun, replaced, shown, successor, cover, isHeld, isTriggered, finding } = planned;
+  const { creating, begun, replaced, shown, shownInstalls, successor, cover, isHeld, isTriggered, finding } =
+    planned;
   return encodePrivateField({
     ...privateToJson(schema, data),
     ...(creating !== undefined && { creating }),
     ...(begun === true && { begun }),
     ...(replaced !== undefined && { replaced: Buffer.from(replaced).toString("utf8") }),
     ...(shown !== undefined && { shown }),
+    ...(shownInstalls !== undefined && { shownInstalls }),
     ...(successor !== undefined && { successor }),
     ...(cover !== undefined && { cover }),
     ...(isHeld && { held: true }),
@@ -93,13 +97,14 @@ export const updatePlanned = (
 
 /** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
 export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
-  const { creating, begun, replaced, shown, successor, cover, held, triggered, finding } =
+  const { creating, begun, replaced, shown, shownInstalls, successor, cover, held, triggered, finding } =
     decodePrivateField(bytes) ?? {};
   return {
     ...(typeof creating === "string" && { creating }),
     ...(begun === true && { begun }),
     ...(typeof replaced === "string" && { replaced: Buffer.from(replaced, "utf8") }),
     ...(isStringArray(shown) && { shown }),
+    ...(isStringArray(shownInstalls) && { shownInstalls }),
     ...(isStringArray(successor) && { successor }),
     ...(typeof cover === "string" && { cover }),
     ...(held === true && { isHeld: true }),

@@ -22,6 +22,8 @@ export interface SideEffects {
   readonly textWithoutContents?: readonly string[];
   /** The names of the objects that the change is allowed to remove. */
   readonly removes: readonly string[];
+  /** The names of the objects that a removal is allowed to install, such as another provider of a dependency. */
+  readonly installs?: readonly string[];
   /** For a removal that only deletes an empty directory, some of the paths that the directory contains now. */
   readonly obstacles?: readonly string[];
   /** For an update that only changes or deletes existing paths, those paths. It has nothing to do once they are gone. */
@@ -39,6 +41,8 @@ export interface PlannedRemovals {
    * planning. For a deletion with `RemovalHooks.findSuccessors`, they are the successors instead.
    */
   readonly shown?: readonly string[];
+  /** The names that the plan listed as being installed by a removal, if there are any. */
+  readonly shownInstalls?: readonly string[];
 }
 
 /**

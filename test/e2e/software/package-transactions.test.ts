@@ -162,6 +162,19 @@ describeLab("the removal of a loop of packages", () => {
     expect(await listInstalled("conn3x-demo conn3x-lib")).toBe("conn3x-demo conn3x-lib");
   });
 
+  test("installs another provider of a dependency only if the plan shows it", async () => {
+    const { run } = await create();
+    await sh(`mkdir -p app/DEBIAN
+printf 'Package: app\\nVersion: 1\\nArchitecture: all\\nDepends: acl | tree\\n' >app/DEBIAN/control
+dpkg-deb -b app app.deb
+dpkg -i app.deb`);
+    const output = await run("destroy -auto-approve", 1);
+    const [, removed] = /would also install (acl|tree), which the plan did not show/.exec(output) ?? [];
+    expect(await listInstalled(`app ${names}`)).toBe(removed === "acl" ? "app tree" : "acl app");
+    expect(await run("destroy -auto-approve")).toContain(`installs ${removed}`);
+    expect(await listInstalled("acl tree")).toBe(removed);
+  });
+
   test("attributes a failure to its step", async () => {
     const { run, state } = await create();
     await sh("printf '#!/bin/sh\\nexit 1\\n' | install /dev/stdin /var/lib/dpkg/info/conn3x-lib.prerm");

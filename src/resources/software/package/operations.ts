@@ -26,7 +26,7 @@ import type { PackageSettings } from "./schema.ts";
 import type { PackageChange } from "./shared/package-manager.ts";
 import { getListsAge, getLockOptions, packageOperation } from "./shared/package-operation.ts";
 import { buildTransactionScript, withPackageManager } from "./shared/transaction.ts";
-import { listAllowedRemovals } from "./side-effects.ts";
+import { listAllowedInstalls, listAllowedRemovals } from "./side-effects.ts";
 
 const noRemovals: PlannedRemovals = { named: new Set() };
 
@@ -117,7 +117,11 @@ function runTransaction(
   const transaction = buildTransactionScript(
     manager,
     change,
-    { removable: listAllowedRemovals(desired, removals), listsAge: getListsAge(desired) },
+    {
+      removable: listAllowedRemovals(desired, removals),
+      installable: change.verb === "install" ? undefined : listAllowedInstalls(removals),
+      listsAge: getListsAge(desired),
+    },
     getLockOptions(desired),
   );
   const usesDownloads = prefetched !== undefined && manager === apt && change.verb === "install";

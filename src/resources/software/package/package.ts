@@ -80,7 +80,7 @@ import { versionSources } from "./upgrade/version-sources.ts";
 export const packageKind = defineStep({
   name: "package",
   description:
-    "Installs, upgrades or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. It does not let needrestart restart other services, so notify a handler instead. If needrestart is installed, the apply ends with a warning about the services that still run old code. It also warns if it writes the new version of an edited file as `.dpkg-dist`, `.rpmnew` or `.pacnew`. It does not report the files that ucf or apk keep. With apt and the embedded engine, an apply downloads the packages of later steps to `/var/tmp` while earlier steps run. A plan simulates each change and lists the other packages that it would install, change or remove. The plan fails if it would remove a package that neither a step nor `allow_removal` names. yum is not tested with the real program, and dnf, zypper and pacman only as Debian builds them.",
+    "Installs, upgrades or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. It does not let needrestart restart other services, so notify a handler instead. If needrestart is installed, the apply ends with a warning about the services that still run old code. It also warns if it writes the new version of an edited file as `.dpkg-dist`, `.rpmnew` or `.pacnew`. It does not report the files that ucf or apk keep. With apt and the embedded engine, an apply downloads the packages of later steps to `/var/tmp` while earlier steps run, once the package lists are current and if ample space stays free. A plan simulates each change and lists the other packages that it would install, change or remove. The plan fails if it would remove a package that neither a step nor `allow_removal` names. yum is not tested with the real program, and dnf, zypper and pacman only as Debian builds them.",
   example: `step "tools" {
   for_each = toset(["curl", "git"])
   package {
@@ -174,6 +174,7 @@ export const packageKind = defineStep({
         : listSideEffects(
             findMatchingSimulation(planned, facts),
             listRemovablePatterns(planned, removals.named),
+            isRemoval(planned),
           ),
   },
   apply: ({ desired, facts, prior, removals, prefetched }) =>

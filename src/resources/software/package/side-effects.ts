@@ -34,14 +34,17 @@ const getEffects = (simulation: PackageDryRunResult | undefined): readonly Packa
 export function listSideEffects(
   simulation: PackageDryRunResult | undefined,
   allowed: readonly string[],
+  isRemoval = false,
 ): SideEffects | undefined {
   if (simulation === undefined || "impossible" in simulation) return undefined;
   const { effects } = simulation;
   const text = (["remove", "clean", "change", "install"] as const).flatMap((word) =>
     effects.filter(({ action }) => action === word).map(describeEffect),
   );
+  const installs = effects.flatMap(({ action, name }) => (action === "install" ? [name] : []));
   return {
     text,
+    ...(isRemoval && installs.length > 0 && { installs }),
     removes: listRemovedPackages(simulation).filter((name) => matchesAnyPattern(allowed, name)),
   };
 }
@@ -105,6 +108,12 @@ export const listAllowedRemovals = (
   { named, shown }: PlannedRemovals,
 ): readonly string[] =>
   shown === undefined ? listRemovablePatterns(planned, named) : [...new Set([...shown, ...named])];
+
+/** Returns the packages that a removal may install, which are those that the plan showed. Undefined allows all. */
+export const listAllowedInstalls = ({
+  shown,
+  shownInstalls = [],
+}: PlannedRemovals): readonly string[] | undefined => (shown === undefined ? undefined : shownInstalls);
 
 /**
  * Reports removals that are not allowed, changes to held packages, and a failed simulation.

@@ -163,6 +163,8 @@ export function parseEffect([
 export interface PackageTransactionOptions {
   /** The names and patterns of the packages that may be removed as a side effect. */
   readonly removable: readonly string[];
+  /** The names of the packages that may be installed as a side effect. The default is all packages. */
+  readonly installable?: readonly string[] | undefined;
   /**
    * The maximum age of the package lists in seconds, like Ansible's `cache_valid_time`. If this is undefined, the lists
    * are never updated.
@@ -171,13 +173,13 @@ export interface PackageTransactionOptions {
 }
 
 /**
- * Returns the script that performs a package change. It fails before changing any package if the change would remove a
- * package without permission or modify a held package.
+ * Returns the script that performs a package change. It fails before changing any package if the change would remove or
+ * install a package without permission or modify a held package.
  */
 export function buildTransactionScript(
   manager: PackageManager,
   change: PackageChange,
-  { removable, listsAge }: PackageTransactionOptions,
+  { removable, installable = ["*"], listsAge }: PackageTransactionOptions,
   lockOptions: LockWaitOptions,
 ): Script {
   const { checkNames, apply, guarded } = manager.transaction(change);
@@ -189,6 +191,7 @@ export function buildTransactionScript(
     tryWithProgress(lockOptions, manager.lock),
     simulationFunctions(manager, change),
     script`c3x_may_go() { case "$1" in ${removablePattern}) ;; *) return 1 ;; esac; }
+c3x_may_come() { case "$1" in ${toCasePatterns(installable)}) ;; *) return 1 ;; esac; }
 ${raw(sideEffectsLibrary)}
 c3x_change() {
   ${guarded === undefined ? raw("") : tryGuarded(guarded)}
