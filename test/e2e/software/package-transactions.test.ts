@@ -112,6 +112,20 @@ describeLab("downloads during earlier steps", () => {
     expect(await listInstalled("tree")).toBe("tree");
   });
 
+  test("remove the directory that a power failure has left, but not that of another run or user", async () => {
+    await using _ = await useMirror();
+    await updateLists();
+    await sh(`cd /var/tmp
+mkdir -m 711 conn3x-fetch.9999999.abandoned0 conn3x-fetch.1.stillinuse
+install -d -o nobody -m 700 conn3x-fetch.9999999.otherusers
+install -d -o _apt conn3x-fetch.9999999.abandoned0/partial
+touch conn3x-fetch.9999999.abandoned0/running conn3x-fetch.9999999.abandoned0/partial/acl_1.deb`);
+    await createCircuitFixture(lab, awaitDownload("tree") + install("tree")).run("apply -auto-approve");
+    await expect
+      .poll(listLeftovers, { timeout: 15_000 })
+      .toBe("/var/tmp/conn3x-fetch.1.stillinuse\n/var/tmp/conn3x-fetch.9999999.otherusers");
+  });
+
   test("disappear if an earlier step fails", async () => {
     await using _ = await useMirror();
     await updateLists();
