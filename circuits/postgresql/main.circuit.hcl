@@ -286,6 +286,23 @@ circuit "postgresql" {
     }
   }
 
+  # The installation has not started this unit, and "systemctl reload postgresql" fails while it is inactive. The step makes up
+  # for that only if the server has never run, and obeys policy-rc.d as the package would.
+  step "first_start" {
+    when = local.matches && !local.is_replicated
+    custom {
+      name   = "first start of postgresql.service"
+      read   = <<-EOT
+        [ "$(systemctl show --value -p ActiveEnterTimestampMonotonic postgresql 2>/dev/null)" = 0 ] || exit 0
+        data=$(pg_lsclusters -h ${var.major_version} main 2>/dev/null | awk '{ print $6 }')
+        [ ! -e "$data/postmaster.opts" ] || exit 0
+        /usr/sbin/policy-rc.d postgresql start >/dev/null 2>&1
+        [ $? = 101 ]
+      EOT
+      create = "systemctl start postgresql"
+    }
+  }
+
   step "service" {
     when = local.matches
     service {
@@ -413,17 +430,6 @@ circuit "postgresql" {
       run     = "${local.query} \"SELECT string_agg(name, ' ') FROM pg_settings WHERE pending_restart\" 2>/dev/null || true"
       cwd     = "/"
       warning = "PostgreSQL needs a restart. Restart ${local.unit}, or set restart = true. These settings are not in effect yet:"
-    }
-  }
-
-  # The installation has not started this unit, and "systemctl reload postgresql" fails while it is inactive.
-  step "first_start" {
-    when       = !local.is_replicated
-    depends_on = [handler.reload, handler.restart_if_needed]
-    custom {
-      name   = "first start of postgresql.service"
-      read   = "[ \"$(systemctl show --value -p ActiveEnterTimestampMonotonic postgresql 2>/dev/null)\" != 0 ]"
-      create = "systemctl start postgresql"
     }
   }
 

@@ -198,3 +198,19 @@ dpkg -i app.deb`);
     expect(state()).toContain("conn3x-lib");
   });
 });
+
+describeLab("the postgresql module", () => {
+  test("leaves postgresql.service inactive if the host's policy forbids packages to start it", async () => {
+    await lab.hosts[0]!.reset();
+    await sh(`printf '#!/bin/sh\\nexit 101\\n' | install /dev/stdin /usr/sbin/policy-rc.d
+echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean`);
+    const { run } = createCircuitFixture(
+      lab,
+      'module "db" {\nsource = "conn3x//postgresql"\nmajor_version = 15\n}',
+    );
+    await run("apply -auto-approve");
+    await sh("rm /usr/sbin/policy-rc.d");
+    await run("apply -auto-approve");
+    expect(await sh("systemctl is-active postgresql postgresql@15-main")).toBe("inactive\nactive");
+  });
+});
