@@ -116,7 +116,7 @@ done`),
     await expectApply("", {});
   });
 
-  test("a loop of services shares one watch and needs no restarts, and separate steps share a batch to stop them", async () => {
+  test("a loop of services shares one watch and needs no restarts, and separate steps share a batch to disable them", async () => {
     const names = ["a", "b", "c"];
     for (const name of names) await install(name, daemon());
     const notify = `notify = [${names.map((name) => `handler.${name}`)}]\n`;
@@ -129,8 +129,11 @@ done`),
     await expectApply(services + handlers.join(""), { reloads: 1, watches: 1 });
     expect((await takeLines("/tmp/starts")).sort()).toEqual(names);
     expect(await listStates("a b c")).toBe("active enabled\n".repeat(3));
-    const stopped = names.map((name) => step(name, "service", { name, running: false, enabled: false }));
-    await expectApply(stopped.join(""), { reloads: 1, watches: 0 });
+    const disabled = names.map((name) => step(name, "service", { name, enabled: false }));
+    await expectApply(disabled.join(""), { reloads: 1, watches: 0 });
+    expect(await listStates("a b c")).toBe("active disabled\n".repeat(3));
+    const stopped = step("all", "service", { name: "${each.key}", running: false }, forEach);
+    await expectApply(stopped, { watches: 0 });
     expect(await listStates("a b c")).toBe("inactive disabled\n".repeat(3));
   });
 

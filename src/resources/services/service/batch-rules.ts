@@ -8,8 +8,9 @@ import type { Scope } from "./user-scope.ts";
 export const getBatchGroup = (kind: string, { user_scope }: Scope): string =>
   typeof user_scope === "string" ? `${kind} of ${user_scope}` : kind;
 
-/** Checks whether a step can start its unit. Later steps may need the unit, so they must wait until its watch has ended. */
-export const mayStartUnit = ({ running }: { readonly running: unknown }): boolean => running === true;
+/** Checks whether a step can start or stop its unit. Later steps may rely on that, also on other hosts, so they must wait. */
+export const mayStartOrStop = ({ running }: { readonly running: unknown }): boolean =>
+  typeof running === "boolean";
 
 /** Checks whether a running systemd manages a unit, and the unit needs no rollback timer (rule C27). */
 export const isBatchable = (name: string, unit: ServiceFacts | undefined): unit is ServiceFacts =>

@@ -2,13 +2,13 @@
 
 import { type BatchHooks, getFacts } from "../../framework/index.ts";
 import { mergeUnitOperations } from "../systemd_unit/merge-unit-operations.ts";
-import { getBatchGroup, isBatchable, mayStartUnit, startsUnit } from "./batch-rules.ts";
+import { getBatchGroup, isBatchable, mayStartOrStop, startsUnit } from "./batch-rules.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import type { ServiceSettings } from "./schema.ts";
 
 export const serviceBatch: BatchHooks<ServiceSettings, ServiceFacts> = {
   group: ({ config }) => getBatchGroup("services", config),
-  isExclusive: ({ config }) => mayStartUnit(config),
+  isExclusive: ({ config }) => mayStartOrStop(config),
   predict({ step: { desired, found }, earlierOfKind }) {
     const unit = getFacts(found);
     // Aliases, masks and outdated units need the checks of a single step.

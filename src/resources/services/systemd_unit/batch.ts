@@ -1,7 +1,13 @@
 /** @module Applies adjacent `systemd_unit` steps, or their removals, as one transaction. */
 
 import { type BatchHooks, type BatchPredictRequest, getFacts, getFileText } from "../../framework/index.ts";
-import { getBatchGroup, isBatchable, keepsState, mayStartUnit, startsUnit } from "../service/batch-rules.ts";
+import {
+  getBatchGroup,
+  isBatchable,
+  keepsState,
+  mayStartOrStop,
+  startsUnit,
+} from "../service/batch-rules.ts";
 import { selectActions } from "../service/unit-actions.ts";
 import type { UnitFacts } from "./facts.ts";
 import { mergeUnitOperations } from "./merge-unit-operations.ts";
@@ -11,7 +17,7 @@ import { changesCalendar } from "./timer-schedule.ts";
 
 export const unitBatch: BatchHooks<UnitSettings, UnitFacts> = {
   group: ({ config }) => getBatchGroup("units", config),
-  isExclusive: ({ config }) => mayStartUnit(config),
+  isExclusive: ({ config }) => mayStartOrStop(config),
   predict: (request) => (canJoinBatch(request) ? request.step.found : undefined),
   merge: mergeUnitOperations,
   mergesRemovals: true,
