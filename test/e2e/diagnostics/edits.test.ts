@@ -73,6 +73,15 @@ describeLab("diagnostic codes of file edits", () => {
     settings: 'path = "/srv/a"; name = "b"; marker = "# {mark} {name}"; content = "# END b"',
     detail: "includes a marker line",
   });
+  const blockInMatch =
+    'path = "/etc/ssh/sshd_config.d/misplaced.conf"; name = "b"; marker = "# {mark} {name}"; content = "X11Forwarding no"';
+  triggers("block", "line-misplaced", {
+    setUp: `printf 'Match User plain\\n# BEGIN b\\nX11Forwarding no\\n# END b\\n' >/etc/ssh/sshd_config.d/misplaced.conf`,
+    earlier: blockInMatch,
+    settings: blockInMatch,
+    detail: "in the Match block on line 1",
+    cleanUp: "rm /etc/ssh/sshd_config.d/misplaced.conf",
+  });
   triggers("block", "insertion-anchor-not-found", {
     setUp: "echo a >/srv/block-anchor",
     settings: 'path = "/srv/block-anchor"; name = "b"; content = "c"; insert_before = "^z"',
