@@ -49,7 +49,7 @@ export interface BatchHooks<S, F> {
    * Checks whether only the instances of this step may share its batches. The next step then waits until the step has
    * ended on all hosts.
    */
-  readonly isExclusive?: (request: ValidateRequest<S> & { readonly isRemoval?: boolean }) => boolean;
+  readonly isExclusive?: (request: ValidateRequest<S>) => boolean;
   /** Predicts the read result after the earlier steps have run, or returns undefined if the host must be read again. */
   readonly predict: (request: BatchPredictRequest<S, F>) => ReadResult<F> | undefined;
   /**
