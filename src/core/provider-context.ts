@@ -103,6 +103,8 @@ export interface ProviderContext {
       readonly directory: string;
       readonly host: Route;
       readonly id: string;
+      /** Keeps the directory when a step makes the run log in again. */
+      readonly handover: Disposable;
       /** The keys of the entries that share the directory. */
       readonly users: Set<string>;
     }

@@ -31,10 +31,16 @@ export async function createPrefetchDirectory(steps: readonly HostChange[], job?
   const [response] = await performOperations(getHousekeepingWriter(session), [create], { done: 0 });
   const directory = response!.stdout.toString();
   const users = new Set(steps.map(getKey));
+  const handover = session.access.runAtNewLogins(addCurrentShell(directory));
+  const host = getRoute(session);
   for (const work of steps)
-    context.prefetches.set(getKey(work), { directory, id: getId(work), host: getRoute(session), users });
+    context.prefetches.set(getKey(work), { directory, id: getId(work), host, users, handover });
   return directory;
 }
+
+/** Returns a script that keeps the directory for as long as the current shell runs. See `c3x_has_live_shell`. */
+const addCurrentShell = (directory: string): Script =>
+  script`(cd -P -- ${directory} && [ "$PWD" = ${directory} ] && [ -O . ] && echo $$ >>shells) 2>/dev/null`;
 
 /** Returns the step's directory, if it has one. It may have disappeared from the host. */
 export const getPrefetchDirectory = (work: HostChange): string | undefined =>
@@ -64,10 +70,11 @@ export async function removePrefetched(work: HostChange): Promise<void> {
   const directory = getPrefetchDirectory(work);
   if (directory === undefined) return;
   const key = getKey(work);
-  const { users } = work.context.prefetches.get(key)!;
+  const { users, handover } = work.context.prefetches.get(key)!;
   work.context.prefetches.delete(key);
   users.delete(key);
   if (users.size > 0) return;
+  handover[Symbol.dispose]();
   await settle(
     getHousekeepingWriter(work.session).mutate(
       lines([functions, script`c3x_remove_prefetched ${directory}`]),

@@ -310,6 +310,11 @@ export interface SshReloginControl {
     script?: Script,
     to?: Partial<Pick<SshLoginSettings, "port" | "movedAddress">>,
   ): Promise<CommandResult>;
+  /**
+   * Runs a built-in script in the persistent shell of each new login, while the old connection is still open, until the result
+   * is disposed of. The script must print nothing, and its status is ignored.
+   */
+  runAtNewLogins(script: Script): Disposable;
   /** Runs a task during which the connection is not closed as idle, because a new login may be impossible. */
   holdConnection<T>(task: () => Promise<T>): Promise<T>;
   /** Returns the settings for a new login, with this run's changes to sshd, and the source of a missing passphrase. */

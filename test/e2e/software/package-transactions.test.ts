@@ -10,6 +10,9 @@ const sh = async (script: string) => (await lab.hosts[0]!.must(`set -e\n${script
 
 const install = (name: string) => step(name, "package", `name = "${name}"`);
 
+/** Only a new login confirms this step. */
+const changeSshd = step("sshd", "sshd", 'name = "tries"\nsettings = { MaxAuthTries = 5 }');
+
 const listInstalled = (names: string) =>
   sh(`echo $(dpkg-query -W -f '\${db:Status-Status} \${Package}\\n' ${names} | sed -n 's/^installed //p')`);
 
@@ -52,6 +55,23 @@ describeLab("downloads during earlier steps", () => {
     await run("apply -auto-approve");
     expect(await listInstalled("acl conn3x-demo tree")).toBe("acl conn3x-demo tree");
     expect(mirror.requested.toSorted()).toEqual(["acl", "conn3x-demo", "conn3x-lib", "tree"]);
+    expect(await listLeftovers()).toBe("");
+  });
+
+  test("continue after steps that make the run log in again", async () => {
+    await using mirror = await useMirror();
+    await updateLists();
+    const steps = [
+      step("sudo", "sudoers", 'name = "ops"\nusers = ["%adm"]\ncommands = ["/usr/bin/true"]'),
+      changeSshd,
+      // The host checks once a second whether the run has ended.
+      step("pause", "command", 'run = "sleep 3"'),
+      awaitDownload("tree"),
+      install("tree"),
+    ];
+    await createCircuitFixture(lab, steps.join("")).run("apply -auto-approve");
+    expect(await listInstalled("tree")).toBe("tree");
+    expect(mirror.requested).toEqual(["tree"]);
     expect(await listLeftovers()).toBe("");
   });
 
@@ -126,10 +146,10 @@ touch conn3x-fetch.9999999.abandoned0/running conn3x-fetch.9999999.abandoned0/pa
       .toBe("/var/tmp/conn3x-fetch.1.stillinuse\n/var/tmp/conn3x-fetch.9999999.otherusers");
   });
 
-  test("disappear if an earlier step fails", async () => {
+  test("disappear if an earlier step fails, also after a new login", async () => {
     await using _ = await useMirror();
     await updateLists();
-    const { run } = createCircuitFixture(lab, awaitDownload("tree", "exit 7") + install("tree"));
+    const { run } = createCircuitFixture(lab, changeSshd + awaitDownload("tree", "exit 7") + install("tree"));
     expect(await run("apply -auto-approve", 1)).toContain("status 7");
     await expect.poll(listLeftovers, { timeout: 10_000 }).toBe("");
     expect(await listInstalled("tree")).toBe("");

@@ -2,6 +2,7 @@
  * @module Manages an SSH connection that can be replaced safely, for example after sshd is reconfigured. The old
  * connection stays open until a new login has succeeded.
  */
+import { lines, raw, type Script } from "../../shell/script.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import type { HostQueryTimeBudget } from "../host-query-time-budget.ts";
 import type { CommandResult, SshReloginControl } from "../session.ts";
@@ -61,6 +62,7 @@ export function createRenewableLink(
     events,
   );
   const candidates = new Set<ReconnectingConnection>();
+  const handovers = new Set<Script>();
   let holds = 0;
 
   async function logInAgain(script: string, move: SshdChange | undefined): Promise<CommandResult> {
@@ -110,7 +112,11 @@ export function createRenewableLink(
         to !== undefined &&
         (to.port !== undefined || to.movedAddress !== undefined || server.moved !== undefined);
       const move = isMove ? { ...server.moved, ...to, ...(hostKey && { hostKey }) } : server.moved;
-      return logInAgain(script?.text ?? ":", move);
+      return logInAgain(lines([...handovers, script ?? raw(":")]).text, move);
+    },
+    runAtNewLogins(script) {
+      handovers.add(script);
+      return { [Symbol.dispose]: () => void handovers.delete(script) };
     },
     holdConnection(task) {
       holds++;

@@ -5,6 +5,7 @@ export const noAccess: SshReloginControl = {
   current: () => undefined,
   actsAs: () => false,
   holdConnection: (task) => task(),
+  runAtNewLogins: () => ({ [Symbol.dispose]() {} }),
   logInAgain: () => Promise.reject(new Error("this session has no host to log in to")),
   all: () => [],
 };
