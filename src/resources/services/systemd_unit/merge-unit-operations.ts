@@ -6,14 +6,13 @@
 import {
   lines,
   type Operation,
-  raw,
   type Script,
   type ScriptOperation,
   script,
   slowScript,
 } from "../../framework/index.ts";
 import { reloadUnitsIfChanged } from "../service/daemon-reload-check.ts";
-import startUnitsLibrary from "../service/start-units.sh";
+import { watchTogether } from "../service/start-watch.ts";
 import { listActions, selectActions, type UnitAction, type UnitVerb } from "../service/unit-actions.ts";
 import { runInScope, type Scope } from "../service/user-scope.ts";
 import { reloadUnits, retireUnits } from "./operations.ts";
@@ -119,6 +118,7 @@ function startAndWatch(all: readonly Operation[]): readonly Operation[] {
   if (starts.length === 0) return [];
   const resets = starts.filter(({ mayHaveFailed }) => mayHaveFailed).map(({ unit }) => unit);
   const reset = resets.length === 0 ? [] : [script`systemctl reset-failed -- ${resets} 2>/dev/null`];
-  const start = script`c3x_start_units ${starts.map(({ unit }) => unit)}`;
-  return [run("start the units", lines([raw(startUnitsLibrary), ...reset, start]))];
+  const units = starts.map(({ unit }) => unit);
+  const start = script`systemctl start -- ${units}`;
+  return [run("start the units", lines([...reset, start, watchTogether(units)]))];
 }
