@@ -5,6 +5,7 @@
  */
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import { mapConcurrently } from "../../values/map-concurrently.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 
 /** The outcomes of the leading changes that a batch has accepted. An undefined one must still be applied alone. */
@@ -26,13 +27,13 @@ interface Entry<T, R> {
 /** Ctrl-C does not interrupt a batch. */
 const maxBatchSize = 64;
 /** The time in milliseconds for which changes without a common lock wait for one more. */
-const gatherMs = 20;
+const arrivalWaitMs = 20;
 
 /**
  * Returns a function that applies a change in its turn. Changes can share a batch if they have the same session and the
  * same key. A change without a key is applied at once.
  *
- * @param compare orders the changes that wait for the same lock. By default, they keep the order of their arrival.
+ * @param compare orders the waiting changes. By default, they keep the order of their arrival.
  */
 export function createBatchQueue<T extends { readonly session: ReadOnlySession }, R>(
   applyBatch: (changes: readonly T[]) => Promise<BatchOutcomes<R>>,
@@ -48,42 +49,46 @@ export function createBatchQueue<T extends { readonly session: ReadOnlySession }
     for (const [i, outcome] of outcomes.entries()) if (outcome) entries[i]!.resolve(outcome);
     return outcomes;
   }
-  const finishAlone = async (entry: Entry<T, R>) => entry.resolve(await settle(entry.applyAlone()));
-  async function drain(waiting: Entry<T, R>[], onClosed: () => void): Promise<void> {
-    await nextTurn();
+  /**
+   * Applies the changes of a list until it is empty. They leave the list only when they have finished.
+   *
+   * @param concurrency the number of changes that are applied alone at a time
+   */
+  async function drain(waiting: Entry<T, R>[], concurrency: number): Promise<void> {
     for (let size = maxBatchSize; waiting.length > 0;) {
       if (compare) waiting.sort((a, b) => compare(a.change, b.change));
       const offered = waiting.slice(0, size);
       const outcomes = await offer(offered);
-      const count = Math.max(outcomes.length, 1);
+      const taken = offered.slice(0, outcomes.length || concurrency);
       // Reading the changes that a batch then declines is wasted work.
-      if (offered.length >= 2) size = Math.min(maxBatchSize, 4 * count);
-      for (const [i, entry] of waiting.splice(0, count).entries()) if (!outcomes[i]) await finishAlone(entry);
+      if (offered.length >= 2) size = Math.min(maxBatchSize, 4 * taken.length);
+      const left = taken.filter((_, i) => !outcomes[i]);
+      await mapConcurrently(left, concurrency, async (one) => one.resolve(await settle(one.applyAlone())));
+      waiting.splice(0, taken.length);
     }
-    onClosed();
   }
-  /** Like `drain`, but the changes that no batch accepts stay concurrent, and later ones do not wait for these. */
-  async function gather(waiting: Entry<T, R>[], onClosed: () => void): Promise<void> {
-    let seen: number;
-    do {
-      seen = waiting.length;
-      await delay(gatherMs);
-    } while (seen < waiting.length && waiting.length < maxBatchSize);
-    onClosed();
-    while (waiting.length > 0) {
-      const outcomes = await offer(waiting.slice(0, maxBatchSize));
-      const taken = waiting.splice(0, outcomes.length || maxBatchSize);
-      for (const [i, entry] of taken.entries()) if (!outcomes[i]) void finishAlone(entry);
-    }
+  async function serve({ lock }: QueueKey, waiting: Entry<T, R>[]): Promise<void> {
+    if (lock === undefined) return drain(await takeArrivals(waiting), maxBatchSize);
+    await nextTurn();
+    return drain(waiting, 1);
   }
   return async (key, change, applyAlone) => {
     if (key === undefined) return applyAlone();
     const queues = sessions.getOrInsertComputed(change.session, () => new Map());
-    const id = JSON.stringify([key.name, key.lock]);
-    const waiting = queues.get(id) ?? [];
-    const serve = key.lock === undefined ? gather : drain;
-    if (!queues.has(id)) void serve(waiting, () => queues.delete(id));
-    queues.set(id, waiting);
-    return unwrapSettled(await new Promise((resolve) => waiting.push({ change, applyAlone, resolve })));
+    const waiting = queues.getOrInsert(JSON.stringify([key.name, key.lock]), []);
+    const { promise, resolve } = Promise.withResolvers<PromiseSettledResult<R>>();
+    waiting.push({ change, applyAlone, resolve });
+    if (waiting.length === 1) void serve(key, waiting);
+    return unwrapSettled(await promise);
   };
+}
+
+/** Waits until a list stops growing, and then takes all its items. Later arrivals therefore do not wait for these. */
+async function takeArrivals<T>(waiting: T[]): Promise<T[]> {
+  let seen: number;
+  do {
+    seen = waiting.length;
+    await delay(arrivalWaitMs);
+  } while (seen < waiting.length && waiting.length < maxBatchSize);
+  return waiting.splice(0);
 }
