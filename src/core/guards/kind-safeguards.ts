@@ -60,6 +60,9 @@ export const resumesFailedCreate = ({ type }: StepKind): boolean => findSafety(t
 /** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
 export const isMount = isOneOf("mount");
 
+/** Checks whether the kind's transaction checks the paths of each step again, after the earlier steps have run. */
+export const repeatsPathChecks = isOneOf("mount");
+
 /** Checks whether the kind's scripts only change files. Other scripts may use the network or run the user's commands. */
 export const changesOnlyFiles = ({ type }: StepKind): boolean => findSafety(type)?.effect === "files";
 

@@ -24,7 +24,12 @@ import { requestCopies } from "../copies/request-copies.ts";
 import { hasPendingRollback, isGuardedObject } from "../guards/abandoned-change.ts";
 import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import type { GuardedChange, GuardedStep } from "../guards/find-guarded-change.ts";
-import { findServicesOfObject, hasOwnRollback, isMount, isNetworkObject } from "../guards/kind-safeguards.ts";
+import {
+  findServicesOfObject,
+  hasOwnRollback,
+  isNetworkObject,
+  repeatsPathChecks,
+} from "../guards/kind-safeguards.ts";
 import { isFullySaved } from "../guards/protect-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -217,8 +222,8 @@ async function decideMember(
   const followsWrite = getFacts(found) !== getFacts(work.found);
   if (followsWrite && listSecrets(work.kind, work.desired).length > 0) return undefined;
   if (findRefusal(paths) !== undefined) return undefined;
-  // An earlier step of the batch may open up a path. Guarded operations notice that, and so does a batch of mounts.
-  const checksPathsAgain = paths.every(isGuarded) || isMount(work.kind);
+  // An earlier step of the batch may open up a path. Guarded operations notice that, and so does a repeated check.
+  const checksPathsAgain = paths.every(isGuarded) || repeatsPathChecks(work.kind);
   if (earlier.length > 0 && !checksPathsAgain) return undefined;
   const decided = await decideOperations(work, found, paths);
   const fitted = await fitIntoBatch(work, decided.desired, decided.operations, earlier);

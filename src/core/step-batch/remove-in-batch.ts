@@ -1,6 +1,5 @@
 /** @module Removes the objects of several instances of one kind with one read and one change of their host. */
 
-import { formatId } from "../../resources/framework/instance-id.ts";
 import {
   beginRemoval,
   buildRemovalOperations,
@@ -13,7 +12,7 @@ import {
 } from "../apply/remove-object.ts";
 import { isEditConflict } from "../apply/repeat-on-conflict.ts";
 import { settle } from "../concurrency.ts";
-import { isMount } from "../guards/kind-safeguards.ts";
+import { listCovers } from "../covers/list-covers.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { type BatchOutcomes, createBatchQueue } from "./batch-queue.ts";
 import {
@@ -29,13 +28,13 @@ import { mergeOperations, performMerged } from "./transaction.ts";
 
 type Member = BatchMember & Pick<ReturnType<typeof beginRemoval>, "finish">;
 
-/** Returns the depth of a mount point, or 0 for another object. A file system is busy while another is mounted inside it. */
-const getMountDepth = ({ kind, prior }: Removal): number =>
-  isMount(kind) ? formatId(kind, prior).split("/").filter(Boolean).length : 0;
+/** Returns the depth of the directories that an object covers, or 0. It is busy while another covers a directory inside it. */
+const getCoverDepth = ({ kind, request }: Removal): number =>
+  Math.max(0, ...listCovers(kind.type, request.prior).map((key) => key.length));
 
 const enqueue = createBatchQueue(
   (removals: readonly Removal[]) => withRemovalLocks(removals, () => removeAsBatch(removals)),
-  (a, b) => getMountDepth(b) - getMountDepth(a),
+  (a, b) => getCoverDepth(b) - getCoverDepth(a),
 );
 
 /** Removes an object, together with those of the concurrent removals that would wait for the same lock. */
