@@ -40,7 +40,7 @@ import { checkCertificates } from "./expiring-certificates.ts";
 import { findInvalidatedAspect } from "./find-invalidated-aspect.ts";
 import { checkHeldNeeds } from "./held-needs.ts";
 import { checkPlan } from "./plan-check.ts";
-import { buildPlanResponse, getSecretAdder, withShownRemovals } from "./plan-response.ts";
+import { buildPlanResponse, getSecretAdder, withShownSideEffects } from "./plan-response.ts";
 import { checkRemoval } from "./removal-check.ts";
 
 /** Plans the change of one instance. Failures are returned as diagnostics in the response. */
@@ -179,7 +179,7 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
     decision,
     diagnostics: [...diagnostics, ...checkCertificates(kind, request)],
     requiresReplace: decision.requiresReplace,
-    private: withShownRemovals(kind, priorPrivate, undefined),
+    private: withShownSideEffects(kind, priorPrivate, undefined),
     ...getSecretAdder(kind, planned, config),
   };
 }

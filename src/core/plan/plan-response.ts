@@ -145,7 +145,7 @@ export async function buildPlanResponse(
     },
     diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
     requiresReplace: decision.requiresReplace,
-    private: withShownRemovals(
+    private: withShownSideEffects(
       kind,
       decision.action === "create"
         ? planInheritedDirectories(context, kind, planned, ownPrivate)
@@ -293,7 +293,7 @@ function applyDeletesData(
  * Saves the side effects that the plan shows, such as the removal of dependent packages, in the private state. Any list from
  * an earlier plan is replaced.
  */
-export function withShownRemovals(
+export function withShownSideEffects(
   kind: Kind,
   bytes: Uint8Array,
   result: PlanCheckResult | undefined,
