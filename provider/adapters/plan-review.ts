@@ -177,6 +177,7 @@ function toChange(
       kind.attributes[name]!.observed &&
       !isNull(getPath(config, at(name))!),
   );
+  const name = describeObject(type, isNull(planned) ? prior : planned);
   return {
     type,
     decision,
@@ -185,9 +186,7 @@ function toChange(
     marks: [],
     priorPrivate,
     priorMarks: [],
-    subject: {
-      address: `${describeObject(type, isNull(planned) ? prior : planned)} (${settings.join(", ")})`,
-    },
+    subject: { address: settings.length === 0 ? name : `${name} (${settings.join(", ")})` },
     // A replacement is planned twice, and both calls have the same configuration.
     resource: valueKey(config),
     wanted,
