@@ -65,20 +65,30 @@ describeLab("loops", () => {
     const [steps, list] = loops[name]!;
     const directory = mkdtempSync(join(tmpdir(), "conn3x-loops-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
-    async function growTo(count: number): Promise<number> {
+    async function measure(command: string, argument: string): Promise<number> {
+      const log = mkdtempSync(join(directory, "log-"));
+      const { status, output } = await conn3x(directory, command, `-log=${log}`, argument);
+      expect(status, output).toBe(0);
+      return countRoundTrips(log);
+    }
+    async function growTo(count: number) {
       const blocks = Object.entries(steps).map(
         ([kind, settings]) =>
           `step "${kind}" {\nfor_each = toset(formatlist("%d", range(100, ${100 + count})))\n${kind} {\n${settings}\n}\n}\n`,
       );
       const hosts = renderHostBlocks(lab.lab, lab.hosts);
       writeFileSync(join(directory, "main.circuit.hcl"), `circuit "c" {\n${hosts}${blocks.join("")}}\n`);
-      const { status, output } = await conn3x(directory, "apply", "-auto-approve", `-log=log${count}`);
-      expect(status, output).toBe(0);
+      // A saved plan always has a preflight check. Otherwise, the duration of the plan would decide that (rule P5).
+      const plan = await measure("plan", "-out=saved");
+      const apply = await measure("apply", "saved");
       expect(Number(await lab.hosts[0].must(`${list} | wc -l`))).toBe(count);
-      return countRoundTrips(join(directory, `log${count}`));
+      return { plan, apply };
     }
     const few = await growTo(3);
-    // A slow plan adds a preflight check, and a long transaction needs a second pipeline.
-    expect(await growTo(33)).toBeLessThanOrEqual(few + 3);
+    const many = await growTo(33);
+    expect(many.apply).toBeLessThanOrEqual(few.apply);
+    // The refresh and the plan each need a query and its follow-up. Without latency, the host can respond to the queries of
+    // one step before those of the next are sent.
+    expect(many.plan).toBeLessThanOrEqual(3 + Object.keys(steps).length);
   });
 });
