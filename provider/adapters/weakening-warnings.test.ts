@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlannedObjectChange } from "../../src/core/index.ts";
-import { objectValue, stringValue } from "../../src/values/value.ts";
+import { dynamicType } from "../../src/values/type.ts";
+import { nullValue, objectValue, stringValue } from "../../src/values/value.ts";
 import { createWeakeningCheck } from "./weakening-warnings.ts";
 
 test("names each kept account in its summary, because engines collapse equal summaries", () => {
@@ -9,6 +10,7 @@ test("names each kept account in its summary, because engines collapse equal sum
       ({
         type: "conn3x_user",
         before: objectValue({ id: stringValue(name) }),
+        after: nullValue(dynamicType),
         decision: { action: "delete", keeps: "default", leavesAccess: ["It can use sudo."] },
       }) as unknown as PlannedObjectChange,
   );

@@ -6,6 +6,7 @@ import {
   describeWeakening,
   leftAccessAdvice,
   type PlannedObjectChange,
+  RemainingObjects,
 } from "../../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { revokesExistingAccess } from "../../src/revision/plan-decision.ts";
@@ -16,7 +17,8 @@ import { revokesExistingAccess } from "../../src/revision/plan-decision.ts";
  */
 export function createWeakeningCheck(): (change: PlannedObjectChange) => readonly Diagnostic[] {
   const reported = new Set<string>();
-  return (change) => [
+  const remaining = new RemainingObjects();
+  const listWarnings = (change: PlannedObjectChange) => [
     // The engine's own plan suffices for an object that Conn3x created.
     ...(revokesExistingAccess(change.decision) ? [revocationWarning(change)] : []),
     ...describeLeftAccess(change).map((effect) =>
@@ -26,7 +28,7 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
         leftAccessAdvice,
       ),
     ),
-    ...describeWeakening(change).flatMap((effect) => {
+    ...describeWeakening(change, remaining).flatMap((effect) => {
       const loss = `${describeStoredHost(change.before)}: ${effect}`;
       if (reported.has(loss)) return [];
       reported.add(loss);
@@ -37,6 +39,10 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
       );
     }),
   ];
+  return (change) => {
+    remaining.add(change);
+    return listWarnings(change);
+  };
 }
 
 const revocationWarning = ({ type, before, decision }: PlannedObjectChange): Diagnostic =>

@@ -147,7 +147,7 @@ export { createFinalRunPlanner } from "./handlers/plan-final-runs.ts";
 export { describeRun } from "./handlers/describe-run.ts";
 export { describeStoredHost } from "./objects/describe-stored-host.ts";
 export { describeLeftAccess, leftAccessAdvice } from "./objects/left-access.ts";
-export { describeWeakening } from "./objects/weakened-security.ts";
+export { describeWeakening, RemainingObjects } from "./objects/weakened-security.ts";
 export {
   type EphemeralResourceProvider,
   ephemeralResourceSchemas,

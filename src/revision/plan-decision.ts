@@ -228,6 +228,8 @@ export interface Decision {
   readonly revokes?: "account" | "adopted" | "created" | "grants";
   /** The access that the old object still gives if it is kept by default. Read it with `describeLeftAccess`. */
   readonly leavesAccess?: readonly string[];
+  /** The protections that the removal ends, given the rest of the plan. Read them with `describeWeakening`. */
+  readonly weakens?: readonly string[];
   /** Set if an update disables a step, and removes its object together with the deletions (rule L5). */
   readonly removesFirst?: true;
   /** Set if the old object is a directory that is only deleted if it is empty. Lists some of the paths in it. */

@@ -3,6 +3,7 @@
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { markIdle } from "../../revision/forecast.ts";
 import { withRunEvidence } from "../../revision/handlers/run-evidence.ts";
+import { once } from "../../values/memoize.ts";
 import { displayName } from "../../values/step-name.ts";
 import { findStepBelow, unmountRefusedError } from "../covers/unmount-in-place.ts";
 import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
@@ -11,6 +12,7 @@ import { findRunEvidence } from "../handlers/find-run-evidence.ts";
 import { reportMissedCommands } from "../handlers/missed-commands.ts";
 import { reviewFinalRuns } from "../handlers/plan-final-runs.ts";
 import { removesObject } from "../objects/object-removal.ts";
+import { describeWeakening, RemainingObjects } from "../objects/weakened-security.ts";
 import { type Change, isCompared } from "./change.ts";
 import { findConflicts } from "./find-conflicts.ts";
 import { findUnmetNeeds } from "./find-unmet-needs.ts";
@@ -94,6 +96,11 @@ function addForecasts(changes: readonly Change[], view: PlanView): Map<Change, V
   for (const [{ change }, note] of reviewMigrations(sequence))
     revise(change, ({ decision }) => ({
       decision: { ...decision, besides: [...(decision.besides ?? []), note] },
+    }));
+  const getRemaining = once(() => new RemainingObjects(changes));
+  for (const step of sequence.filter((one) => describeWeakening(one).length > 0))
+    revise(step.change, ({ decision }) => ({
+      decision: { ...decision, weakens: describeWeakening(step, getRemaining()) },
     }));
   // The plan checks of a handler do not apply if it is skipped.
   for (const [{ change }, evidence] of findRunEvidence(sequence, changes))

@@ -5,7 +5,7 @@ import type { HostCheck } from "./host-check.ts";
 import type { FactsRequest, IsSetAccessor } from "./object-request.ts";
 import type { Ownership } from "./ownership.ts";
 import type { PlanContext, PlannedClaims, PlannedRemovals } from "./plan-context.ts";
-import type { Stored } from "./typed-settings.ts";
+import type { Planned, Stored } from "./typed-settings.ts";
 
 /** The input of {@link StepDefinition.delete}. */
 export interface DeleteRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S> {
@@ -75,7 +75,11 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * Returns the ways in which deleting the object makes its host less secure, each as a sentence such as `Password
    * logins may be accepted again.` Plans group them into one warning. A sentence must not contain a setting's value.
    */
-  readonly weakens?: (request: { readonly prior: Stored<S> }) => readonly string[];
+  readonly weakens?: (request: {
+    readonly prior: Stored<S>;
+    /** Returns the settings of the kind's other steps that stay on the host. */
+    readonly listRemaining: () => readonly Planned<S>[];
+  }) => readonly string[];
   /**
    * Returns whether the step grants access that its removal must end (rule G4). The removal then calls `delete` even if the
    * object was adopted or is kept by default, unless `Ownership.keepsAccess` is set. For an object that is kept by default,

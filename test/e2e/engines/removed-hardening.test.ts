@@ -69,4 +69,32 @@ describeLab("removing the hardening of a host", { timeout: 600_000 }, () => {
       expect(await readRootLogin(removed)).not.toBe("permitrootlogin no\n");
     },
   );
+
+  test.each(listRunners("embedded", "plain", "cli"))(
+    "warns about AllowUsers only if its last line is removed ($title)",
+    async (runner) => {
+      const [host] = lab.hosts;
+      const project = createProject(runner);
+      const allow = (...users: string[]) =>
+        project.configure(renderCircuit(lab.lab, { host }), {
+          steps: `step "allow" {
+for_each = toset(${JSON.stringify(users)})
+sshd {
+name = each.key
+settings = { AllowUsers = "deploy \${each.key}" }
+}
+}
+`,
+        });
+      const warning = "no longer restricts which users";
+      await allow("plain", "root");
+      await project.converge();
+      await allow();
+      expect((await project.plan()).output).toContain(warning);
+      await allow("plain");
+      expect((await project.converge()).output).not.toContain(warning);
+      const allowed = await host.must("sshd -T | tr A-Z a-z | grep allowusers");
+      expect(allowed).toBe("allowusers deploy\nallowusers plain\n");
+    },
+  );
 });

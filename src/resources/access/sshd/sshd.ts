@@ -10,7 +10,6 @@ import {
   type CheckRequest,
   type Diagnostic,
   defineStep,
-  describeLostSshdSettings,
   errorAt,
   excerpt,
   listUserGroups,
@@ -43,6 +42,7 @@ import {
 } from "./config.ts";
 import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
 import { findBlockingKeywords } from "./lockout.ts";
+import { describeLostSettings } from "./lost-settings.ts";
 import { type SshdSettings, sshdSettings } from "./schema.ts";
 import { findAdditions, findOverrides, type SshdOverride, type SshdTrace } from "./trace.ts";
 import { buildUnconfirmedChange } from "./unconfirmed-change.ts";
@@ -110,7 +110,7 @@ export const sshdKind = defineStep({
   delete: ({ prior, facts }) => applyDropIn({ ...prior, settings: {} }, facts),
   removal: {
     asSettings: () => ({ settings: {} }),
-    weakens: ({ prior }) => describeLostSshdSettings(Object.entries(prior.settings ?? {})),
+    weakens: ({ prior, listRemaining }) => describeLostSettings(prior, listRemaining()),
   },
   import: nameImport,
   execution: { batch: dropInBatch },

@@ -19,7 +19,8 @@ const sshdRestrictions: readonly (readonly [keyword: RegExp, value: RegExp, effe
     "sshd no longer requires the configured authentication methods.",
   ],
   [/^PermitRootLogin$/i, /^(?!yes$)./i, "sshd may accept root logins again."],
-  [/^(Allow|Deny)(Users|Groups)$/i, /./, "sshd no longer restricts which users can log in."],
+  [/^Allow(Users|Groups)$/i, /./, "sshd no longer restricts which users can log in."],
+  [/^Deny(Users|Groups)$/i, /./, "sshd may accept logins of the denied users again."],
   [
     /^(ChrootDirectory|ForceCommand)$/i,
     /^(?!none$)./i,
