@@ -50,9 +50,9 @@ export interface RegExpSyntaxError {
 export const isGoRegExp = (compiled: GoRegExp | RegExpSyntaxError): compiled is GoRegExp =>
   "matches" in compiled;
 
-/** The cache of compiled patterns. A configuration typically has few patterns but evaluates them for every host. */
+/** The cache of compiled patterns. A loop can have one for each item, which every phase of a run uses again. */
 const compiled = new Map<string, GoRegExp | RegExpSyntaxError>();
-const maximumCacheSize = 200;
+const maximumCacheSize = 2000;
 
 /** Compiles a pattern in Go's syntax and caches the result. Returns an error object if Go would reject the pattern. */
 export function compileGoRegExp(pattern: string): GoRegExp | RegExpSyntaxError {

@@ -2,6 +2,9 @@
  * @module Splits the content of a text file into lines and joins them again. Unchanged lines keep their exact bytes and
  * line endings.
  */
+
+import { isUtf8 } from "node:buffer";
+
 export interface TextLine {
   /**
    * The decoded line without its line ending. Invalid UTF-8 is replaced in this string but preserved in {@link bytes}.
@@ -26,18 +29,41 @@ export const splitText = (content: Buffer): readonly TextLine[] =>
     ? splitLines(content.subarray(byteOrderMark.length)).map((line) => ({ ...line, hasMark: true }))
     : splitLines(content);
 
+/**
+ * The number of bytes that are decoded together. One call of the decoder for each line would dominate the cost of an edit.
+ * With one call for the file, each line that a plan retains would keep the whole text in memory.
+ */
+const chunkBytes = 1024;
+
 export function splitLines(content: Buffer): readonly TextLine[] {
   const lines: TextLine[] = [];
   for (let start = 0; start < content.length;) {
-    const newline = content.indexOf(0x0a, start);
+    const newline = content.indexOf(0x0a, start + chunkBytes);
+    const stop = newline < 0 ? content.length : newline + 1;
+    lines.push(...splitChunk(content.subarray(start, stop)));
+    start = stop;
+  }
+  return lines;
+}
+
+function splitChunk(content: Buffer): readonly TextLine[] {
+  if (isUtf8(content)) return splitString(content.toString("utf8"));
+  return splitString(content.toString("latin1")).map(({ text: raw, end }) => {
+    const bytes = Buffer.from(raw, "latin1");
+    const text = bytes.toString("utf8");
+    return text.includes("\ufffd") ? { text, end, bytes } : { text, end };
+  });
+}
+
+function splitString(content: string): readonly TextLine[] {
+  const lines: TextLine[] = [];
+  for (let start = 0; start < content.length;) {
+    const newline = content.indexOf("\n", start);
     const stop = newline < 0 ? content.length : newline;
-    const carriage = newline > start && content[newline - 1] === 0x0d;
-    const textEnd = carriage ? stop - 1 : stop;
-    const text = content.toString("utf8", start, textEnd);
+    const carriage = newline > start && content[newline - 1] === "\r";
+    const text = content.slice(start, carriage ? stop - 1 : stop);
     const end = newline < 0 ? "" : carriage ? "\r\n" : "\n";
-    lines.push(
-      text.includes("\ufffd") ? { text, end, bytes: content.subarray(start, textEnd) } : { text, end },
-    );
+    lines.push({ text, end });
     start = stop + 1;
   }
   return lines;
