@@ -38,6 +38,12 @@ const joinWithNewlines = (lines: readonly string[]): string => lines.map((line) 
 export const isSameContent = (a: string, b: string): boolean =>
   joinWithNewlines(splitContentLines(a)) === joinWithNewlines(splitContentLines(b));
 
+function listIndexes(lines: readonly TextLine[], trimmed: string): readonly number[] {
+  const indexes: number[] = [];
+  for (const [index, { text }] of lines.entries()) if (text.trim() === trimmed) indexes.push(index);
+  return indexes;
+}
+
 /**
  * Returns the line indexes of a block's markers, ignoring their indentation, or undefined if the file has neither
  * marker.
@@ -48,9 +54,7 @@ function findMarkers(
   lines: readonly TextLine[],
   block: BlockMarkerSettings,
 ): readonly [begin: number, end: number] | undefined {
-  const [begins = [], ends = []] = formatMarkers(block).map((marker) =>
-    lines.flatMap(({ text }, index) => (text.trim() === marker.trim() ? [index] : [])),
-  );
+  const [begins = [], ends = []] = formatMarkers(block).map((marker) => listIndexes(lines, marker.trim()));
   if (begins.length + ends.length === 0) return undefined;
   if (begins.length === 1 && ends.length === 1 && begins[0]! < ends[0]!) return [begins[0]!, ends[0]!];
   const describeLines = (indexes: readonly number[]) =>

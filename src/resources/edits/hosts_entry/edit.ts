@@ -44,7 +44,8 @@ export const haveEquivalentItems = (a: readonly string[], b: readonly string[]):
 
 function findEntries(lines: readonly TextLine[], host: HostName): readonly HostsFileLine[] {
   const name = host.name.toLowerCase();
-  return lines.flatMap((line) => {
+  const mentioning = lines.filter(({ text }) => text.toLowerCase().includes(name));
+  return mentioning.flatMap((line) => {
     const fields = line.text.split("#", 1)[0]!.trimEnd();
     // A byte order mark is not white space for the resolver, so it makes the address invalid.
     const [address = "", ...names] = fields.match(/[^\t-\r ]+/g) ?? [];

@@ -51,11 +51,14 @@ function findKey(content: Buffer, settings: IniKey & IniValues) {
   const lines = splitText(content);
   const all = parseIni(lines, getDialect(settings));
   const rules = getNameRules(settings);
-  const isSame = (kind: "key" | "section", ...names: readonly (string | null)[]) => {
-    const [a, b] = names.map((name) => name && (rules[kind]?.(name) ?? name));
-    return settings.ignore_case === true ? a?.toLowerCase() === b?.toLowerCase() : a === b;
+  const normalize = (kind: "key" | "section", name: string | null) => {
+    const canonical = name && (rules[kind]?.(name) ?? name);
+    return settings.ignore_case === true ? canonical?.toLowerCase() : canonical;
   };
-  const isKey = ({ key }: IniEntry) => isSame("key", key, settings.key);
+  const isSame = (kind: "key" | "section", a: string | null, b: string | null) =>
+    normalize(kind, a) === normalize(kind, b);
+  const ownKey = normalize("key", settings.key);
+  const isKey = ({ key }: IniEntry) => normalize("key", key) === ownKey;
   const selector = parseSelector(settings);
   const { value: toValue = String, opposite } = rules;
   const isSelector = ({ key, value }: IniEntry) =>
