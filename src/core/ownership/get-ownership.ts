@@ -83,9 +83,10 @@ function listKeptParts(
   ignored: ReadonlySet<Owner>,
 ): readonly Key[] {
   if (!claims.some(({ owns }) => owns === "parts")) return [];
+  const ownRevision = getOwnerRevision(prior);
   const counts = (owner: Owner) =>
     (owner.status === "declared" || owner.status === "written") &&
-    owner.revision !== getOwnerRevision(prior) &&
+    owner.revision !== ownRevision &&
     !ignored.has(owner);
   return release(getOwners(scope).model, selectOwningClaims(claims), { counts }).kept.map(({ key }) => key);
 }

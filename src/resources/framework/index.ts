@@ -270,4 +270,4 @@ export type { HandlerNeed } from "./action-definition.ts";
 export { getFacts } from "./fact-query.ts";
 export { independentBatch } from "./step-batch.ts";
 export { isPrivateText } from "./text/text-file.ts";
-export { maxStringKeyLength, memoizeByString } from "../../values/memoize.ts";
+export { maxStringKeyLength, memoize, memoizeByString } from "../../values/memoize.ts";

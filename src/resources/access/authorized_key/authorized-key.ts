@@ -347,8 +347,8 @@ function writeKeys(
   createdFile?: boolean,
 ): readonly Operation[] {
   const getPriorForFile = (path?: string) => prior && withoutKeptKeys(prior, ownership, path);
-  const editPrimaryFile = (lines: readonly TextLine[]) =>
-    editKeys(lines, desired, getPriorForFile(facts.path));
+  const primaryPrior = getPriorForFile(facts.path);
+  const editPrimaryFile = (lines: readonly TextLine[]) => editKeys(lines, desired, primaryPrior);
   const edits = editSshFile(locateKeyFile(desired), facts, editPrimaryFile, createdFile);
   const filesWithRevokedKeys = listPerUserFiles(facts).filter((file) =>
     hasRevokedLine(file, desired, getPriorForFile(file.path)),
@@ -360,7 +360,7 @@ function writeKeys(
   // rate limit such as `ufw limit`.
   const after = new Set(editPrimaryFile(facts.lines).map(({ text }) => text));
   const removesLines = filesWithRevokedKeys.length > 0 || facts.lines.some(({ text }) => !after.has(text));
-  const problem = checkRevocation(facts, desired, getPriorForFile(facts.path));
+  const problem = checkRevocation(facts, desired, primaryPrior);
   return [
     ...edits.map((edit) =>
       edit.do === "put" && addsLines(facts.lines, desired) ? { ...edit, keyUser: desired.user } : edit,

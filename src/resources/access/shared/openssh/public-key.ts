@@ -1,5 +1,5 @@
 /** @module Parses and validates the public key lines of `authorized_keys`, `known_hosts` and `.pub` files (sshd(8)). */
-import { fingerprint, maxStringKeyLength, memoizeByString } from "../../../framework/index.ts";
+import { fingerprint, maxStringKeyLength, memoize, memoizeByString } from "../../../framework/index.ts";
 import { normalisePublicKey } from "./canonical-key.ts";
 
 export interface SshPublicKeyLine {
@@ -53,8 +53,9 @@ export const parseKeyLines = (text: string | undefined): readonly SshPublicKeyLi
 export const formatKeyLine = ({ before, key, comment }: SshPublicKeyLine): string =>
   [...before, key, comment].join(" ").trimEnd();
 
-export const getKeyFingerprint = ({ key }: Pick<SshPublicKeyLine, "key">): string =>
-  fingerprint(Buffer.from(key.split(" ")[1]!, "base64"));
+export const getKeyFingerprint = memoize(({ key }: Pick<SshPublicKeyLine, "key">): string =>
+  fingerprint(Buffer.from(key.split(" ")[1]!, "base64")),
+);
 
 /**
  * Checks whether a line contains a character that some programs treat as the end of a line or field. For example,
