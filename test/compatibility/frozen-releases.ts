@@ -20,7 +20,7 @@ export const listFrozenReleases = (): readonly string[] => readdirSync(getReleas
 
 /** Checks whether a release is older than the default restore, whose links the first apply records in the state. */
 export const precedesDefaultRestore = (release: string): boolean =>
-  ["968b6da04", "889cc9bbc", "f296d3c44", "3c3031e3d"].includes(release);
+  ["968b6da04", "889cc9bbc", "f296d3c44", "0.1.0"].includes(release);
 
 /** Copies a release to a new temporary directory in which Conn3x can run. The caller must remove the directory. */
 export function unpackRelease(release: string, sshConfig: string): string {
