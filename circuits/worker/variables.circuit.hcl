@@ -1,5 +1,5 @@
 variable "archive" {
-  description = "The path of the Conn3x release archive on the controller, such as conn3x-0.1.0-linux-x64.tar.gz."
+  description = "The path of the Conn3x release archive on the controller, such as conn3x-VERSION-linux-x64.tar.gz."
   type        = string
   nullable    = false
 }

@@ -17,6 +17,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
 import { type DemoHost, startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace } from "./workspace.ts";
@@ -61,7 +62,7 @@ beforeAll(async () => {
     "--offline",
     "--ignore-scripts",
     "--no-audit",
-    "./conn3x-0.1.0.tgz",
+    `./conn3x-${manifest.version}.tgz`,
   ]);
   expect(installed.status, installed.text).toBe(0);
   // Links the plug-in's development dependencies: TypeScript, the Node.js types and Vitest.
@@ -126,7 +127,7 @@ test("the package has no dependencies and excludes the development tools", async
   }
   expect(await conn3x(["version"])).toMatchObject({
     status: 0,
-    text: expect.stringMatching(/^Conn3x v0\.1\.0/),
+    text: expect.stringContaining(`Conn3x v${manifest.version}\n`),
   });
 });
 

@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
 import { providerAddress } from "../../provider/server/handshake.ts";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { reusedProgram } from "../support/program.ts";
@@ -77,7 +78,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     ["in an override file", "a_override.tf", "hcl"],
   ])("enforces a version pin %s that was edited after the compilation", async (_, name, format) => {
     const pin = (version: string) => requirement(`{ source = "${providerAddress}", version = "${version}" }`);
-    const site = openSite(engine, { [name]: pin("0.1.0") });
+    const site = openSite(engine, { [name]: pin(manifest.version) });
     expect(await site.conn3x("compile", `-format=${format}`)).toMatchObject({ status: 0 });
     site.write(name, pin("9.9.9"));
     const { status, stdout, stderr } = await site.run(["init", "-no-color"]);

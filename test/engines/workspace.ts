@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import manifest from "../../package.json" with { type: "json" };
 import { providerAddress } from "../../provider/server/handshake.ts";
 import type { ProviderRegistry } from "../support/registry/provider-registry.ts";
 import type { Engine } from "./engine.ts";
@@ -152,9 +153,9 @@ function cliConfiguration({ provider }: WorkspaceOptions): string {
  */
 export function createMirror(directory: string, program: string): string {
   const architecture = process.arch === "x64" ? "amd64" : process.arch;
-  const place = join(directory, providerAddress, "0.1.0", `linux_${architecture}`);
+  const place = join(directory, providerAddress, manifest.version, `linux_${architecture}`);
   mkdirSync(place, { recursive: true });
-  copyFileSync(program, join(place, "terraform-provider-conn3x_v0.1.0"));
+  copyFileSync(program, join(place, `terraform-provider-conn3x_v${manifest.version}`));
   return directory;
 }
 

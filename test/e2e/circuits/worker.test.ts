@@ -45,7 +45,7 @@ describeLab("the ready-made circuit for a worker", { timeout: 600_000 }, () => {
     /** Writes a configuration with the module call of the README, or without a module. */
     function configure(edit: (call: string) => string = (call) => call): LabProject {
       const page = readFileSync(join(repositoryRoot, "circuits/worker/README.md"), "utf8");
-      const call = /^```hcl\n(.*?)^```/ms.exec(page)![1]!.replaceAll(/[\d.]+-linux-x64/g, release);
+      const call = /^```hcl\n(.*?)^```/ms.exec(page)![1]!.replaceAll("VERSION-linux-x64", release);
       installer.write(
         "main.circuit.hcl",
         `${["worker_key", "backend_url", "passphrase", "odd"].map((name) => `variable "${name}" { ephemeral = true }\n`).join("")}

@@ -2,6 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import manifest from "../../../package.json" with { type: "json" };
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { buildModulePackage } from "../../../src/cli/reference/modules/module-package.ts";
 import { readyMadeNames } from "../../../src/compiler/index.ts";
@@ -19,7 +20,7 @@ let root: string;
 let mirror: string;
 let published: Readonly<Record<string, string>>;
 beforeAll(async () => {
-  published = Object.fromEntries(await buildModulePackage("0.1.0"));
+  published = Object.fromEntries(await buildModulePackage(manifest.version));
   const provider = await bundleProvider("provider/main.ts");
   root = provider.directory;
   mirror = createMirror(join(root, "mirror"), provider.program);
