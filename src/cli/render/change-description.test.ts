@@ -103,6 +103,10 @@ describe("X8: describeChange", () => {
       "will be updated because its mode and owner changed in the configuration",
     ],
     [
+      step("update", { kind: "config", paths: [at("when")] }),
+      'will be updated because its "when" setting changed in the configuration',
+    ],
+    [
       step("update", { kind: "config", paths: [at("run")] }),
       'will be updated because its "run" setting changed in the configuration',
     ],

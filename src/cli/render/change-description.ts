@@ -310,6 +310,7 @@ function formatSettingsWithVerb(paths: readonly Path[], one: string, several: st
 /** The settings whose names are not nouns. Without quotes, a phrase such as "its run changed" is hard to read. */
 const settingsToQuote: ReadonlySet<string> = new Set([
   "run",
+  "when",
   "drift",
   "creates",
   "unless",
