@@ -22,6 +22,10 @@ export const listFrozenReleases = (): readonly string[] => readdirSync(getReleas
 export const precedesDefaultRestore = (release: string): boolean =>
   ["968b6da04", "889cc9bbc", "f296d3c44", "0.1.0"].includes(release);
 
+/** Checks whether a release is older than the migration scopes of commands, which the first apply records in the state. */
+export const precedesMigrationScope = (release: string): boolean =>
+  precedesDefaultRestore(release) || release === "0.2.0";
+
 /** Copies a release to a new temporary directory in which Conn3x can run. The caller must remove the directory. */
 export function unpackRelease(release: string, sshConfig: string): string {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-release-"));

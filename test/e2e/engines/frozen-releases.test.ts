@@ -9,6 +9,7 @@ import {
   listFrozenReleases,
   listPlannedChanges,
   precedesDefaultRestore,
+  precedesMigrationScope,
   unpackRelease,
 } from "../../compatibility/frozen-releases.ts";
 import { prepareWebHost } from "../../compatibility/prepare-hosts.ts";
@@ -19,11 +20,18 @@ import { conn3x } from "../conn3x.ts";
 /** The last development build with schema version 2. It kept the old versions of files in another format. */
 const developmentBuild = "968b6da04";
 
+/** The commands whose stored migration scope is no longer needed after `removeDatabaseCircuit`. */
+const scopeUpdates = [
+  'update conn3x_command.web__command["web1"]',
+  'update conn3x_command_action.web__idle["web1"]',
+];
+
 const listPendingChanges = (release: string) => [
   'create conn3x_command_action.web__queue["web1"]',
   'replace conn3x_command_action.web__shop["web1"]',
   // This only records the handler's restore_name. "an apply runs only the pending handlers" shows that it does not run.
   ...(precedesDefaultRestore(release) ? ['update conn3x_command_action.web__idle["web1"]'] : []),
+  ...(precedesMigrationScope(release) ? [] : scopeUpdates),
   'update conn3x_file.web__shop["web1"]',
 ];
 
@@ -40,7 +48,9 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
   const lab = labHosts(1);
   const pendingChanges = listPendingChanges(release);
   let directory: string;
+  let archivedCopies: string;
   const must = (script: string, input?: Buffer) => lab.hosts[0].must(script, input);
+  const readCopies = () => must("cat /var/lib/conn3x-copies/*Z-?????? 2>/dev/null; true");
   async function run(expectedStatus: number, ...args: readonly string[]): Promise<string> {
     const { status, output } = await conn3x(directory, ...args);
     expect(status, output).toBe(expectedStatus);
@@ -56,14 +66,17 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
     removeDatabaseCircuit(directory);
     await prepareWebHost(host);
     await must("tar -xzpf - -C /", readFileSync(join(directory, "web1.tar.gz")));
+    // The archived copies would otherwise expire 30 days after the release.
+    await must("touch -c /var/lib/conn3x-copies/*");
     await host.reboot();
+    archivedCopies = await readCopies();
     return () => rmSync(directory, { recursive: true, force: true });
   });
 
   const plan = async (...args: readonly string[]) =>
     listPlannedChanges(await run(0, "plan", "-json", ...args));
 
-  test("-drift-only repairs drift, although the upgrade updates the state", async () => {
+  test("-drift-only repairs drift, even if the upgrade updates the state", async () => {
     // This copy keeps the second circuit, so that the commands of the first one gain a migration scope.
     const copy = unpackRelease(release, readFileSync(join(directory, "ssh_config"), "utf8"));
     onTestFinished(() => rmSync(copy, { recursive: true }));
@@ -76,7 +89,7 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
     const selection = ["-limit=web1", ...pending.map((address) => `-exclude=${address}`)];
     const { status, output } = await conn3x(copy, "apply", "-drift-only", "-auto-approve", ...selection);
     expect(status, output).toBe(0);
-    expect(output).toContain("in the state only");
+    expect(output.includes("in the state only"), output).toBe(precedesMigrationScope(release));
     expect(await must("stat -c %a /etc/motd")).toBe("640\n");
   });
 
@@ -121,8 +134,8 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
     await run(0, "destroy", "-auto-approve");
     const places = "/srv/shop /etc/cron.d/cleanup /var/lib/conn3x*";
     expect(await must(`find ${places} ! -type d ! -path '*/conn3x-copies/*' 2>/dev/null; true`)).toBe("");
-    // The only copy is that of the manual edit, which the restore had brought back.
-    const copies = await must("cat /var/lib/conn3x-copies/*Z-?????? 2>/dev/null; true");
-    expect(copies).toBe(release === developmentBuild ? "" : "edited\n");
+    // The only new copy is that of the manual edit, which the restore had brought back.
+    const newCopy = release === developmentBuild ? "" : "edited\n";
+    expect(await readCopies()).toBe(archivedCopies + newCopy);
   });
 });

@@ -8,6 +8,7 @@ import {
   listFrozenReleases,
   listPlannedChanges,
   precedesDefaultRestore,
+  precedesMigrationScope,
   unpackRelease,
 } from "../../compatibility/frozen-releases.ts";
 import { bundleReusedProgram, type Program } from "../../support/program.ts";
@@ -40,13 +41,14 @@ test.skipIf(ansible === undefined).each(listFrozenReleases())(
     };
     const { status, stdout } = await program.run(["plan", "-refresh=false", "-json"], options);
     expect(status, stdout).toBe(0);
-    const withMigrationScope = [
+    const commands = [
       'conn3x_command.web__command["web1"]',
       'conn3x_command_action.web__idle["web1"]',
       'conn3x_command_action.web__shop["web1"]',
       'conn3x_custom.db__custom["db1"]',
       ...(release === "968b6da04" ? [] : ['conn3x_ansible.db__ansible["db1"]']),
     ];
+    const withMigrationScope = precedesMigrationScope(release) ? commands : [];
     const withRestoreName = precedesDefaultRestore(release)
       ? ['conn3x_file.db__config["db1"]', 'conn3x_service_action.db__restart["db1"]']
       : [];
@@ -56,7 +58,9 @@ test.skipIf(ansible === undefined).each(listFrozenReleases())(
     ]);
     const count = withMigrationScope.length + withRestoreName.length;
     const text = await program.run(["plan", "-refresh=false"], options);
-    expect(text.stdout.replace(/\s+/g, " ")).toContain(`${count} to update in the state only`);
+    const [, reported = "0"] =
+      /Plan: .*?(\d+) to update in the state only/.exec(text.stdout.replace(/\s+/g, " ")) ?? [];
+    expect([text.status, Number(reported)], text.stdout).toEqual([0, count]);
   },
 );
 
