@@ -534,6 +534,12 @@ circuit "postgresql" {
       settings         = each.value.settings
       login_port       = var.port
     }
+
+    # The instances of a loop have no order, so a member can have its turn before its group exists.
+    retries {
+      attempts = length(setintersection(each.value.member_of, keys(var.roles))) > 0 ? 5 : 1
+      interval = "2s"
+    }
   }
 
   step "database" {

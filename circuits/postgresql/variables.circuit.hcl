@@ -87,7 +87,7 @@ variable "roles" {
     create_database  = optional(bool, false)
     replication      = optional(bool, false)
     connection_limit = optional(number, -1)
-    member_of        = optional(list(string), []) # existing roles, such as pg_monitor
+    member_of        = optional(list(string), []) # other keys, or existing roles such as pg_monitor
     settings         = optional(map(string), {})
   }))
   default  = {}
