@@ -10,7 +10,7 @@ describeLab("diagnostic codes of firewall rules", () => {
 
   triggers("firewall_rule", "missing-argument", {
     settings: 'protocol = "udp"; source = "10.0.0.0/8"',
-    detail: '"tcp" and "udp" require "port"',
+    detail: 'This protocol requires "port"',
   });
   triggers("firewall_rule", "conflicting-settings", {
     settings: 'protocol = "vrrp"; port = "112"',

@@ -66,7 +66,7 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
         "protocol",
         "missing-argument",
         "Missing required setting",
-        'The protocols "tcp" and "udp" require "port". To match all ports of the protocol, set port = "1-65535".',
+        'This protocol requires "port". To match all of its ports, set port = "1-65535".',
       ),
     ];
   if (isCatchAll(rule) && !isBlocking(rule))
