@@ -76,7 +76,7 @@ export function createSearch(secrets: readonly string[], minLength: number): Red
     // A text that was shortened for display may have the start of a secret in front of its ellipsis.
     const shortened: TextSpan[] = [];
     let start = 0;
-    for (const { index: end } of text.matchAll(/\.{3,}|…/g)) {
+    for (const { index: end } of text.matchAll(/\.{3,}|\u2026/g)) {
       const first = start + index.findPartialMatchAtEnd(text.slice(start, end));
       if (end - first >= globalSecretLength.min) shortened.push([first, end]);
       start = end;
