@@ -40,7 +40,7 @@ it("compiles the production example without the settings that its hosts do not h
   expect({ rootLines: countLines(root), tryCalls: countTryCalls(all) }).toMatchInlineSnapshot(`
     {
       "rootLines": 732,
-      "tryCalls": 127,
+      "tryCalls": 128,
     }
   `);
   expect(root).not.toMatch(/bastion|conn3x_when/);
